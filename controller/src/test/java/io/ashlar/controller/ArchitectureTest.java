@@ -28,6 +28,13 @@ final class ArchitectureTest {
   private static final String[] SERVICES = {
     "..controller.internal.request",
     "..controller.internal.volume",
+    "..controller.internal.parameter",
+    "..controller.internal.rewind",
+    "..controller.internal.branch",
+    "..controller.internal.restore",
+    "..controller.internal.schedule",
+    "..controller.internal.standby",
+    "..controller.internal.repository",
     "..controller.internal.snapshot",
     "..controller.internal.attachment",
     "..controller.internal.status",
@@ -77,7 +84,8 @@ final class ArchitectureTest {
     List<String> layers =
         List.of(
             "csi|api|kubernetes|admission",
-            "backup|internal.(volume|snapshot|attachment|status|operation|request|node|diagnosis)",
+            "backup|internal.(volume|snapshot|attachment|status|operation|request|node|diagnosis"
+                + "|parameter|rewind|branch|restore|schedule|standby|repository)",
             "reconcile|failover|recovery|share|health|internal.(observe|expand)",
             "placement|internal.(health|history|location|clone|space|tenancy)",
             "nodes|orchestrator|store|internal.ports",
@@ -106,7 +114,8 @@ final class ArchitectureTest {
         in("backup.(Backup(s|Context|Loops|Wiring)|CsiBackups|Images|Restores|Schedules|Targets)");
     assertThat(
             currentUses(
-                in("backup").and(entryPoints.negate()),
+                in("backup|internal.(restore|schedule|standby|repository|rewind)")
+                    .and(entryPoints.negate()),
                 in("backup.Backup(Context|Wiring)|internal.service")))
         .isEmpty();
   }
@@ -182,7 +191,9 @@ final class ArchitectureTest {
         .resideInAPackage("..controller.internal.service")
         .check(CLASSES);
     slices()
-        .matching("..controller.internal.(request|volume|snapshot|attachment|status|node)")
+        .matching(
+            "..controller.internal.(request|volume|snapshot|attachment|status|node"
+                + "|parameter|rewind|branch|restore|schedule|standby|repository)")
         .should()
         .beFreeOfCycles()
         .check(CLASSES);

@@ -1,7 +1,9 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.internal.repository.TargetCredentials;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.nodes.NodeChannels;

@@ -1,5 +1,11 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.controller.internal.repository.TargetSync;
+import io.ashlar.controller.internal.restore.RestoreReconciler;
+import io.ashlar.controller.internal.rewind.RollbackRunner;
+import io.ashlar.controller.internal.schedule.DrillRunner;
+import io.ashlar.controller.internal.schedule.Hooks;
+import io.ashlar.controller.internal.standby.FinalBackups;
 import io.ashlar.controller.reconcile.ReconcileLoop;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;

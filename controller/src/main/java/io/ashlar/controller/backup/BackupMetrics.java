@@ -1,8 +1,9 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.backup.Manifest;
-import io.ashlar.controller.backup.internal.DrillState;
-import io.ashlar.controller.backup.internal.Standby;
+import io.ashlar.controller.internal.schedule.DrillState;
+import io.ashlar.controller.internal.schedule.Drills;
+import io.ashlar.controller.internal.standby.Standby;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;

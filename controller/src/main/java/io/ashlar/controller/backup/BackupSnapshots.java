@@ -5,6 +5,7 @@ import io.ashlar.controller.internal.history.DeletionGate;
 import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.schedule.Hooks;
 import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.reconcile.Cluster;
@@ -32,7 +33,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Takes the snapshots that backups read, and deletes them once no backup or standby needs them. */
-final class BackupSnapshots {
+public final class BackupSnapshots {
   private static final Pattern OURS =
       Pattern.compile(BackupRecord.SNAPSHOT_PREFIX + "[0-9a-f]{16}(@vol-.*)?");
   private static final Duration GROUP_TIMEOUT = Duration.ofMinutes(2);
@@ -66,7 +67,7 @@ final class BackupSnapshots {
   }
 
   /** Empty while it waits for the rest of its group. */
-  Optional<Manifest.Point> take(BackupRecord backup) {
+  public Optional<Manifest.Point> take(BackupRecord backup) {
     Optional<Manifest.Point> taken = find(backup);
     if (taken.isPresent()) {
       return taken;
@@ -86,7 +87,7 @@ final class BackupSnapshots {
   }
 
   /** Idempotent by name. */
-  void take(String name, List<String> volumeIds) {
+  public void take(String name, List<String> volumeIds) {
     taking.acquireUninterruptibly();
     try {
       if (volumeIds.size() == 1) {
@@ -100,12 +101,12 @@ final class BackupSnapshots {
   }
 
   /** Keeps the snapshots of this name although no backup has them yet. It lapses by itself. */
-  void reserve(String name) {
+  public void reserve(String name) {
     reservedNanos.keySet().removeIf(it -> !isReserved(it));
     reservedNanos.put(name, cluster.platform().nanos());
   }
 
-  void unreserve(String name) {
+  public void unreserve(String name) {
     reservedNanos.remove(name);
   }
 

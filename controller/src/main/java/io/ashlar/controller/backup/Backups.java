@@ -5,9 +5,9 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.backup.internal.PointFiles;
-import io.ashlar.controller.backup.internal.Standby;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.standby.Standby;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -21,6 +21,7 @@ import io.ashlar.controller.state.backup.BackupRecord.Verification;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.internal.Internal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -57,7 +58,9 @@ public record Backups(BackupContext context) {
    *
    * @param group the name under which they were requested
    */
-  void createTaken(Request request, String group, Function<VolumeRecord, String> hookFailure) {
+  @Internal
+  public void createTaken(
+      Request request, String group, Function<VolumeRecord, String> hookFailure) {
     request.volumes().forEach(it -> Exclusion.require(it, Exclusion.Request.BACKUP));
     for (VolumeRecord volume : request.volumes()) {
       Manifest draft = draft(request, volume, group, "").withHookFailure(hookFailure.apply(volume));
@@ -76,7 +79,8 @@ public record Backups(BackupContext context) {
   /**
    * @param role see {@link Manifest#role}
    */
-  List<BackupRecord> create(Request request, String role) {
+  @Internal
+  public List<BackupRecord> create(Request request, String role) {
     List<VolumeRecord> volumes =
         request.volumes().stream().sorted(Comparator.comparing(VolumeRecord::id)).toList();
     require(
@@ -130,7 +134,8 @@ public record Backups(BackupContext context) {
     }
   }
 
-  static String nameFor(String name, VolumeRecord volume) {
+  @Internal
+  public static String nameFor(String name, VolumeRecord volume) {
     return name + "-" + volume.id().value().split("-")[2];
   }
 
@@ -198,7 +203,8 @@ public record Backups(BackupContext context) {
    * Backs up a snapshot that holds exactly another volume's final backup. It is taken already,
    * since the volume may be written to at any time from now on. Idempotent.
    */
-  void createBaseline(VolumeRecord volume, VolumeSnapshot taken, BackupRecord sameAs) {
+  @Internal
+  public void createBaseline(VolumeRecord volume, VolumeSnapshot taken, BackupRecord sameAs) {
     String name = nameFor("promoted-" + sameAs.id().split("-")[2], volume);
     String key = VolumeKeys.ofName(name);
     Manifest draft =
@@ -321,7 +327,8 @@ public record Backups(BackupContext context) {
             });
   }
 
-  void verifyUnlessDamaged(String id) {
+  @Internal
+  public void verifyUnlessDamaged(String id) {
     context
         .catalog()
         .update(
@@ -332,7 +339,8 @@ public record Backups(BackupContext context) {
                     : now);
   }
 
-  static void requireReady(BackupRecord backup) {
+  @Internal
+  public static void requireReady(BackupRecord backup) {
     if (backup.phase() != Phase.READY) {
       throw new RefusedException(
           Kind.WRONG_STATE,

@@ -4,9 +4,11 @@ import static io.ashlar.model.Invariants.require;
 
 import com.google.common.cache.CacheBuilder;
 import io.ashlar.backup.Manifest;
-import io.ashlar.controller.backup.internal.Standby;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.location.Locations;
+import io.ashlar.controller.internal.repository.SasExpiries;
+import io.ashlar.controller.internal.repository.TargetChanges;
+import io.ashlar.controller.internal.standby.Standby;
 import io.ashlar.controller.keys.internal.KeyDependents;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -24,6 +26,7 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.internal.Internal;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -41,9 +44,9 @@ import java.util.stream.Stream;
  * name, which makes creation idempotent; one found in a target is keyed by its id.
  */
 public final class Catalog implements AutoCloseable {
-  final Records<BackupRecord> backups;
-  final Records<TargetRecord> targets;
-  final Records<ScheduleRecord> schedules;
+  @Internal public final Records<BackupRecord> backups;
+  @Internal public final Records<TargetRecord> targets;
+  @Internal public final Records<ScheduleRecord> schedules;
 
   /** Requests that wait for a listing, so that their retries do not start another one. */
   final Set<String> listingRequestedFor =
@@ -51,7 +54,7 @@ public final class Catalog implements AutoCloseable {
           CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap());
 
   /** By target, the era of the metadata store in which this controller last listed it. */
-  final Map<String, Integer> listedEras = new ConcurrentHashMap<>();
+  @Internal public final Map<String, Integer> listedEras = new ConcurrentHashMap<>();
 
   final TargetChanges targetChanges = new TargetChanges();
   final SasExpiries sasExpiries = new SasExpiries();
@@ -102,7 +105,8 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** A consistent read. */
-  Optional<Versioned<BackupRecord>> byId(String id) {
+  @Internal
+  public Optional<Versioned<BackupRecord>> byId(String id) {
     return Manifest.isId(id)
         ? backups
             .get(id.split("-")[1])
@@ -111,7 +115,8 @@ public final class Catalog implements AutoCloseable {
         : Optional.empty();
   }
 
-  void update(String id, UnaryOperator<BackupRecord> change) {
+  @Internal
+  public void update(String id, UnaryOperator<BackupRecord> change) {
     byId(id)
         .ifPresent(
             found ->
@@ -123,19 +128,22 @@ public final class Catalog implements AutoCloseable {
     return isLoaded() ? backups.cached().withTerm(term) : List.of();
   }
 
-  List<BackupRecord> ofVolume(String volumeId) {
+  @Internal
+  public List<BackupRecord> ofVolume(String volumeId) {
     return backups.cached().withTerm(volumeId).stream()
         .map(Versioned::value)
         .filter(it -> it.volumeId().equals(volumeId))
         .toList();
   }
 
-  Stream<BackupRecord> ofVolume(String volumeId, String target) {
+  @Internal
+  public Stream<BackupRecord> ofVolume(String volumeId, String target) {
     return ofVolume(volumeId).stream().filter(it -> it.isIn(target));
   }
 
   /** The target to read the backup from, after this many failures. */
-  String readableIn(BackupRecord backup, int failures) {
+  @Internal
+  public String readableIn(BackupRecord backup, int failures) {
     return Locations.forReading(
         backup,
         name -> targets.cached().get(name).filter(it -> it.value().available()).isPresent(),
@@ -143,13 +151,15 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** Records that a target no longer holds the backup. False after a lost race. */
-  boolean forget(Versioned<BackupRecord> stored, String target) {
+  @Internal
+  public boolean forget(Versioned<BackupRecord> stored, String target) {
     return Locations.without(stored.value(), target)
         .map(it -> backups.swap(stored, it).isPresent())
         .orElseGet(() -> backups.delete(stored));
   }
 
-  List<BackupRecord> groupOf(BackupRecord member) {
+  @Internal
+  public List<BackupRecord> groupOf(BackupRecord member) {
     return backups.cached().withTerm(member.manifest().group()).stream()
         .map(Versioned::value)
         .sorted(Comparator.comparing(BackupRecord::id))
@@ -157,13 +167,16 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** Good, like every other backup of its instant. */
-  boolean isUsable(BackupRecord backup) {
+  @Internal
+  public boolean isUsable(BackupRecord backup) {
     return backup.good()
         && groupOf(backup).stream().filter(BackupRecord::good).count()
             >= backup.manifest().groupSize();
   }
 
-  Optional<BackupRecord> newest(String volumeId, String target, Predicate<BackupRecord> wanted) {
+  @Internal
+  public Optional<BackupRecord> newest(
+      String volumeId, String target, Predicate<BackupRecord> wanted) {
     return ofVolume(volumeId, target)
         .filter(wanted)
         .max(Comparator.comparingInt(BackupRecord::snapshot));
@@ -206,7 +219,8 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** The first backups of the volumes that have taken over from a final backup, oldest first. */
-  List<BackupRecord> baselinesOf(String finalBackup) {
+  @Internal
+  public List<BackupRecord> baselinesOf(String finalBackup) {
     return backups.cached().withTerm(finalBackup).stream()
         .map(Versioned::value)
         .filter(it -> it.manifest().sameAs().equals(finalBackup))
@@ -223,7 +237,8 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** A consistent read. */
-  Versioned<TargetRecord> target(String name) {
+  @Internal
+  public Versioned<TargetRecord> target(String name) {
     return named(targets, "backup target", name);
   }
 

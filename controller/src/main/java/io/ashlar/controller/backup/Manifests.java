@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 
 /** Describes volumes and snapshots in the terms of the repository format. */
-final class Manifests {
+public final class Manifests {
   private Manifests() {}
 
-  static Manifest.Volume volume(VolumeRecord volume) {
+  public static Manifest.Volume volume(VolumeRecord volume) {
     VolumeSpec spec = volume.spec();
     List<Manifest.Origin> origins = new ArrayList<>();
     volume
@@ -62,7 +62,7 @@ final class Manifests {
         volume.fsType());
   }
 
-  static Manifest.Point point(VolumeRecord volume, VolumeSnapshot taken) {
+  public static Manifest.Point point(VolumeRecord volume, VolumeSnapshot taken) {
     return new Manifest.Point(
         taken.number(),
         volume.membership().snapshot(taken.number()).orElseThrow().version(),

@@ -8,11 +8,12 @@ import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.RestoreJob;
 import io.ashlar.control.v1.VolumeAccess;
-import io.ashlar.controller.backup.internal.NamespacePlan;
-import io.ashlar.controller.backup.internal.RestoreToClaim;
 import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.restore.NamespacePlan;
+import io.ashlar.controller.internal.restore.RestoreReconciler;
+import io.ashlar.controller.internal.restore.RestoreToClaim;
 import io.ashlar.controller.internal.volume.RestoreSeed;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
@@ -29,6 +30,7 @@ import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.model.internal.Feature;
+import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +99,7 @@ public record Restores(BackupContext context) {
                 now, RestoreChanges.of(now).with(RestoreChanges.of(now).attempt().retried())));
   }
 
-  VolumeRecord create(
+  public VolumeRecord create(
       VolumeRequest request,
       BackupRecord backup,
       Restore restore,
@@ -187,7 +189,8 @@ public record Restores(BackupContext context) {
         : done;
   }
 
-  VolumeRecord update(VolumeRecord volume, UnaryOperator<VolumeRecord> change) {
+  @Internal
+  public VolumeRecord update(VolumeRecord volume, UnaryOperator<VolumeRecord> change) {
     return context
         .services()
         .records()
@@ -220,7 +223,8 @@ public record Restores(BackupContext context) {
         .orElse(JobStatus.getDefaultInstance());
   }
 
-  JobSpec.Builder job(VolumeRecord volume, Map<String, String> secrets) {
+  @Internal
+  public JobSpec.Builder job(VolumeRecord volume, Map<String, String> secrets) {
     Restore restore = RestoreChanges.of(volume);
     VolumeAccess.Builder access =
         VolumeAccess.newBuilder()

@@ -2,9 +2,10 @@ package io.ashlar.controller.backup;
 
 import static io.ashlar.model.Invariants.require;
 
-import io.ashlar.controller.backup.internal.DrillState;
 import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.history.HeldPoint;
+import io.ashlar.controller.internal.schedule.DrillState;
+import io.ashlar.controller.internal.schedule.ScheduleLoad;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -18,6 +19,7 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.Feature;
+import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,7 +58,8 @@ public record Schedules(BackupContext context) {
   }
 
   /** See {@link RetentionState#observed}. */
-  ScheduleRecord observed(ScheduleRecord schedule) {
+  @Internal
+  public ScheduleRecord observed(ScheduleRecord schedule) {
     return records().allows(Feature.RETENTION_STATE)
         ? RetentionState.observed(
             schedule,
@@ -105,12 +108,14 @@ public record Schedules(BackupContext context) {
     return takeable(matching(spec));
   }
 
-  static List<VolumeRecord> takeable(List<VolumeRecord> matching) {
+  @Internal
+  public static List<VolumeRecord> takeable(List<VolumeRecord> matching) {
     return matching.stream().filter(it -> RestoreChanges.active(it).isEmpty()).toList();
   }
 
   /** Includes standbys and unfinished restores, which a run passes over. */
-  List<VolumeRecord> matching(ScheduleSpec spec) {
+  @Internal
+  public List<VolumeRecord> matching(ScheduleSpec spec) {
     Set<VolumeId> claimed =
         spec.selectsClaims()
             ? Set.copyOf(context.environment().claimedVolumes(spec.namespace(), spec.selector()))
@@ -129,7 +134,8 @@ public record Schedules(BackupContext context) {
   }
 
   /** The names, other than patterns, that select nothing. */
-  static List<String> unknown(ScheduleSpec spec, List<VolumeRecord> selected) {
+  @Internal
+  public static List<String> unknown(ScheduleSpec spec, List<VolumeRecord> selected) {
     return spec.volumes().stream()
         .filter(name -> !name.endsWith("*") && selected.stream().noneMatch(it -> matches(name, it)))
         .toList();

@@ -2,6 +2,7 @@ package io.ashlar.controller.backup;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobStatus;
+import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.tenancy.DataAccess;
@@ -30,7 +31,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Backups that an orchestrator manages as snapshots. It repeats a call until the work is done. */
-record SnapshotBackups(
+public record SnapshotBackups(
     Catalog catalog,
     Movers movers,
     VolumeRecords records,
@@ -99,7 +100,7 @@ record SnapshotBackups(
     return catalog.target(backup.target()).value().spec();
   }
 
-  VolumeRecord restore(VolumeRequest request, String id, Deadline deadline) {
+  public VolumeRecord restore(VolumeRequest request, String id, Deadline deadline) {
     // Once begun, a final error would leak the volume, so the backup is not looked up again.
     VolumeId begun =
         records

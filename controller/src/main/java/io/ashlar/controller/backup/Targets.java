@@ -1,5 +1,6 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -9,6 +10,7 @@ import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.internal.Internal;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -85,12 +87,15 @@ public record Targets(BackupContext context) {
    *
    * @param requester whose repeated call joins the listing, and does not start another
    */
-  TargetRecord awaitListing(String name, String requester, Deadline deadline) {
+  @Internal
+  public TargetRecord awaitListing(String name, String requester, Deadline deadline) {
     return awaitListings(List.of(name), requester, deadline).get(name);
   }
 
   /** The same for several targets, by name. */
-  Map<String, TargetRecord> awaitListings(List<String> names, String requester, Deadline deadline) {
+  @Internal
+  public Map<String, TargetRecord> awaitListings(
+      List<String> names, String requester, Deadline deadline) {
     Set<String> requested = context.catalog().listingRequestedFor;
     for (String name : names) {
       if (!requested.contains(requester) && !get(name).value().pending()) {
@@ -121,7 +126,8 @@ public record Targets(BackupContext context) {
     }
   }
 
-  void requireWritable(String name) {
+  @Internal
+  public void requireWritable(String name) {
     if (get(name).value().spec().readOnly()) {
       throw new RefusedException(
           Kind.WRONG_STATE,

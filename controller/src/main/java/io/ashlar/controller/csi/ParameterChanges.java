@@ -1,6 +1,6 @@
 package io.ashlar.controller.csi;
 
-import io.ashlar.controller.internal.volume.ParameterUpdate;
+import io.ashlar.controller.internal.parameter.ParameterUpdate;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import java.util.Map;

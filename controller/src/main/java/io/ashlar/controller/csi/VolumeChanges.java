@@ -1,9 +1,9 @@
 package io.ashlar.controller.csi;
 
 import io.ashlar.controller.csi.internal.CsiCalls;
+import io.ashlar.controller.internal.parameter.ParameterUpdate;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
-import io.ashlar.controller.internal.volume.ParameterUpdate;
 import io.ashlar.controller.internal.volume.VolumeService;
 import io.ashlar.controller.internal.volume.VolumeUpdate;
 import io.ashlar.controller.state.VolumeRecord;
@@ -47,12 +47,12 @@ public final class VolumeChanges {
 
   public void rollBack(String volumeId, Snapshots.Taken to, OptionalLong atRevision) {
     services
-        .volumes()
+        .rollbacks()
         .rollBack(volumeId, new TakenSnapshot(to.volume(), to.snapshot()), atRevision);
   }
 
   public void cancelRollback(String volumeId, boolean force, OptionalLong atRevision) {
-    services.volumes().cancelRollback(volumeId, force, atRevision);
+    services.rollbacks().cancel(volumeId, force, atRevision);
   }
 
   public void promote(String volumeId, NodeId node, boolean userIsGone, OptionalLong atRevision) {

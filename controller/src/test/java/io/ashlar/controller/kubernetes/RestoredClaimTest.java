@@ -3,8 +3,8 @@ package io.ashlar.controller.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.backup.internal.ClaimClass;
+import io.ashlar.controller.internal.parameter.LabelParameters;
 import io.ashlar.controller.internal.request.VolumeUses;
-import io.ashlar.controller.internal.volume.LabelParameters;
 import io.ashlar.controller.state.internal.OriginalClaim;
 import io.ashlar.internal.labels.DeploymentTool;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;

@@ -163,7 +163,7 @@ final class Administrator {
           case VOLUME_ROLLBACK ->
               () ->
                   site.services()
-                      .volumes()
+                      .rollbacks()
                       .rollBack(
                           warnedAbout(action).value(),
                           site.services().snapshots().require(words.get(1)),

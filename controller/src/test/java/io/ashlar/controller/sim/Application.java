@@ -3,10 +3,10 @@ package io.ashlar.controller.sim;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Images;
 import io.ashlar.controller.backup.Schedules;
-import io.ashlar.controller.backup.internal.RestoreOverClaim;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.restore.RestoreOverClaim;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.volume.ClaimName;
@@ -216,7 +216,7 @@ final class Application {
     TakenSnapshot to = site.services().rewinds().plan(volume.value(), group).target();
     stopPod(volume);
     site.movers.lacksKeys = world.random.nextBoolean();
-    site.services().volumes().rollBack(volume.value(), to, OptionalLong.empty());
+    site.services().rollbacks().rollBack(volume.value(), to, OptionalLong.empty());
   }
 
   private static ScheduleSpec drills(String volume) {

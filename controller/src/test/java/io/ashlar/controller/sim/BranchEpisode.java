@@ -1,6 +1,6 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.controller.internal.volume.BranchService;
+import io.ashlar.controller.internal.branch.BranchService;
 import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;

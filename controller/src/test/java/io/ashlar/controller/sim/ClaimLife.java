@@ -1,7 +1,7 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.controller.backup.internal.NamespacePlan;
 import io.ashlar.controller.internal.history.RestorePoint;
+import io.ashlar.controller.internal.restore.NamespacePlan;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.RefusedException;
@@ -109,7 +109,7 @@ final class ClaimLife {
     site.call(
         () ->
             site.services()
-                .volumes()
+                .rollbacks()
                 .rollBack(
                     volume.value(),
                     site.services().snapshots().requireByIdOrName(snapshot),

@@ -4,7 +4,7 @@ import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.backup.Targets;
-import io.ashlar.controller.backup.internal.DrillState;
+import io.ashlar.controller.internal.schedule.DrillState;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;

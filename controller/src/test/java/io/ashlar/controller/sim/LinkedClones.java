@@ -1,7 +1,7 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.controller.internal.parameter.ParameterUpdate;
 import io.ashlar.controller.internal.service.Services;
-import io.ashlar.controller.internal.volume.ParameterUpdate;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.internal.volume.VolumeUpdate;

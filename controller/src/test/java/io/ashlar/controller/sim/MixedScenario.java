@@ -303,7 +303,7 @@ final class MixedScenario {
       site.call(
           () ->
               site.services()
-                  .volumes()
+                  .rollbacks()
                   .rollBack(
                       volume.value(),
                       site.services().snapshots().require(to),

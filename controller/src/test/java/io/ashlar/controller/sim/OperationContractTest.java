@@ -264,7 +264,7 @@ final class OperationContractTest {
     site.call(
         () ->
             site.services()
-                .volumes()
+                .rollbacks()
                 .rollBack(
                     first.id().value(),
                     site.services()

@@ -235,7 +235,7 @@ final class OperationsTest {
           case ROLLBACK ->
               () ->
                   site.services()
-                      .volumes()
+                      .rollbacks()
                       .rollBack(id.value(), new TakenSnapshot(volume, other), OptionalLong.empty());
           case REWIND -> () -> site.client().rewind(id, other.name());
           case REPLACE ->

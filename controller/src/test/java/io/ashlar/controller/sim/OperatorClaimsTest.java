@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.controller.backup.Schedules;
-import io.ashlar.controller.backup.internal.NamespacePlan.Action;
-import io.ashlar.controller.backup.internal.NamespacePlan.Step;
+import io.ashlar.controller.internal.restore.NamespacePlan.Action;
+import io.ashlar.controller.internal.restore.NamespacePlan.Step;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.internal.labels.ClaimMetadata;

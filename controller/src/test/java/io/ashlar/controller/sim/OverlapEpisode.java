@@ -1,8 +1,8 @@
 package io.ashlar.controller.sim;
 
 import com.google.common.collect.Maps;
-import io.ashlar.controller.backup.internal.RestoreOverClaim;
 import io.ashlar.controller.internal.operation.Operation;
+import io.ashlar.controller.internal.restore.RestoreOverClaim;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;

@@ -218,8 +218,8 @@ final class RewindTest {
         .any()
         .backups()
         .services()
-        .volumes()
-        .cancelRollback(claim.volume.id.value(), false, OptionalLong.empty());
+        .rollbacks()
+        .cancel(claim.volume.id.value(), false, OptionalLong.empty());
     timeline.runUntilCalm();
     assertThat(rewind().failure()).contains("cancelled");
     assertThat(

@@ -1,9 +1,12 @@
 package io.ashlar.sanity.compat;
 
+import io.ashlar.model.internal.Internal;
 import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -61,7 +64,7 @@ final class JavaApiFacts {
       facts.add("new" + parameters(constructor));
     }
     for (Method method : type.getMethods()) {
-      if (!isObjectMethod(method) && isOurs(method.getDeclaringClass())) {
+      if (!isObjectMethod(method) && isSupported(method)) {
         facts.add(
             member(
                 method.getModifiers(),
@@ -70,7 +73,7 @@ final class JavaApiFacts {
       }
     }
     for (Field field : type.getFields()) {
-      if (isOurs(field.getDeclaringClass())) {
+      if (isSupported(field)) {
         facts.add(member(field.getModifiers(), field.getName(), field.getType()));
       }
     }
@@ -100,6 +103,13 @@ final class JavaApiFacts {
   private static boolean isObjectMethod(Method method) {
     return Set.of("toString()", "hashCode()", "equals(java.lang.Object)")
         .contains(method.getName() + parameters(method));
+  }
+
+  /** By name, because a release's classes have their own class loader. */
+  private static <M extends Member & AnnotatedElement> boolean isSupported(M member) {
+    return isOurs(member.getDeclaringClass())
+        && Stream.of(member.getAnnotations())
+            .noneMatch(it -> it.annotationType().getName().equals(Internal.class.getName()));
   }
 
   private static boolean isOurs(Class<?> type) {

@@ -1,2 +1,2 @@
-/** Decisions about backups that other packages of the controller share. Not a supported API. */
+/** Types about backups that other packages of the controller share. Not a supported API. */
 package io.ashlar.controller.backup.internal;

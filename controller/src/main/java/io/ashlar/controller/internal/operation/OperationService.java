@@ -9,9 +9,10 @@ import io.ashlar.controller.internal.operation.Operation.Kind;
 import io.ashlar.controller.internal.operation.Operation.Status;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.restore.ReplaceService;
+import io.ashlar.controller.internal.rewind.RewindService;
+import io.ashlar.controller.internal.rewind.RollbackService;
 import io.ashlar.controller.internal.service.Services;
-import io.ashlar.controller.internal.volume.ReplaceService;
-import io.ashlar.controller.internal.volume.RewindService;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.internal.volume.VolumeService;
 import io.ashlar.controller.nodes.AgentException;
@@ -38,6 +39,7 @@ public record OperationService(
     VolumeLookup lookup,
     Optional<ClaimObjects> claims,
     VolumeService volumes,
+    RollbackService rollbacks,
     RewindService rewinds,
     ReplaceService replacements,
     Optional<Backups> backups,
@@ -49,6 +51,7 @@ public record OperationService(
         lookup,
         services.claimObjects(),
         services.volumes(),
+        services.rollbacks(),
         services.rewinds(),
         services.replacements(),
         backups.map(Backups::new),
@@ -234,7 +237,7 @@ public record OperationService(
     VolumeRecord volume = stored.value();
     switch (operation.kind()) {
       case REWIND -> rewinds.cancel(volume, force);
-      case ROLLBACK -> volumes.cancelRollback(volume.id().value(), force, OptionalLong.empty());
+      case ROLLBACK -> rollbacks.cancel(volume.id().value(), force, OptionalLong.empty());
       case REPLACE -> replacements.cancel(volume);
       case DEMOTE -> {
         var _ = restores.orElseThrow().cancelDemotion(volume);

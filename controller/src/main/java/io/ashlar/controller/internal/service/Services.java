@@ -2,6 +2,7 @@ package io.ashlar.controller.internal.service;
 
 import io.ashlar.controller.internal.attachment.AttachmentService;
 import io.ashlar.controller.internal.attachment.SharedAttachments;
+import io.ashlar.controller.internal.branch.BranchService;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.node.NodeOperations;
 import io.ashlar.controller.internal.ports.ClaimObjects;
@@ -9,15 +10,15 @@ import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.request.VolumeWatch;
+import io.ashlar.controller.internal.restore.ReplaceService;
+import io.ashlar.controller.internal.restore.TrashService;
+import io.ashlar.controller.internal.rewind.RewindService;
+import io.ashlar.controller.internal.rewind.RollbackService;
 import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
 import io.ashlar.controller.internal.snapshot.SnapshotIndex;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
-import io.ashlar.controller.internal.volume.BranchService;
 import io.ashlar.controller.internal.volume.ClaimSource;
-import io.ashlar.controller.internal.volume.ReplaceService;
-import io.ashlar.controller.internal.volume.RewindService;
 import io.ashlar.controller.internal.volume.TrashPolicy;
-import io.ashlar.controller.internal.volume.TrashService;
 import io.ashlar.controller.internal.volume.VolumeService;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.reconcile.Attention;
@@ -131,6 +132,10 @@ public record Services(
   /** Empty without an orchestrator. */
   public Optional<ClaimObjects> claimObjects() {
     return ports.trash().claims();
+  }
+
+  public RollbackService rollbacks() {
+    return new RollbackService(cluster(), records);
   }
 
   public ReplaceService replacements() {

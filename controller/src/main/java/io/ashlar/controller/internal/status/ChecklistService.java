@@ -1,7 +1,7 @@
 package io.ashlar.controller.internal.status;
 
 import io.ashlar.controller.backup.Backups;
-import io.ashlar.controller.backup.internal.DrillState;
+import io.ashlar.controller.internal.schedule.DrillState;
 import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeStatus;

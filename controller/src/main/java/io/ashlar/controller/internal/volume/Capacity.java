@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.parameter.Parameters;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;

@@ -1,6 +1,8 @@
 package io.ashlar.controller.internal.volume;
 
 import io.ashlar.controller.internal.clone.CloneModes;
+import io.ashlar.controller.internal.parameter.ParameterLocks;
+import io.ashlar.controller.internal.parameter.Parameters;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;

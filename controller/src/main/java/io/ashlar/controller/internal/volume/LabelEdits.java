@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.parameter.Parameters;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.VolumeParameter;

@@ -1,5 +1,8 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.parameter.ParameterLocks;
+import io.ashlar.controller.internal.parameter.ParameterParser;
+import io.ashlar.controller.internal.parameter.Parameters;
 import io.ashlar.controller.internal.snapshot.SnapshotContent;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.ClaimState;
@@ -16,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /** Resolves the settings of a new volume from its source, its classes and its claim, which wins. */
-final class NewVolumeSettings {
+public final class NewVolumeSettings {
   private final ClaimSource claims;
   private final VolumeRequest request;
   private final SortedMap<String, String> parameters;
@@ -32,7 +35,7 @@ final class NewVolumeSettings {
    * @param template the volume whose settings are inherited
    * @param defaults inherited if there is no template
    */
-  NewVolumeSettings(
+  public NewVolumeSettings(
       ClaimSource claims,
       VolumeRequest request,
       SortedMap<String, String> parameters,
@@ -86,7 +89,8 @@ final class NewVolumeSettings {
         .filter(on -> on || parameters.containsKey(key) || labels.containsKey(key));
   }
 
-  VolumeSpec spec(long sizeBytes, Optional<SnapshotContent> source, IntPredicate levelReached) {
+  public VolumeSpec spec(
+      long sizeBytes, Optional<SnapshotContent> source, IntPredicate levelReached) {
     boolean upgraded = levelReached.test(Feature.VOLUME_SETTINGS.level());
     return new VolumeSpec(
             request.name(),

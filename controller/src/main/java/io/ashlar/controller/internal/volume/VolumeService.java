@@ -1,19 +1,18 @@
 package io.ashlar.controller.internal.volume;
 
 import io.ashlar.controller.internal.attachment.SharedAttachments;
+import io.ashlar.controller.internal.parameter.ParameterLocks;
+import io.ashlar.controller.internal.parameter.ParameterUpdate;
+import io.ashlar.controller.internal.parameter.Parameters;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
-import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.recovery.CatalogPublisher;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.model.NodeId;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,9 +23,6 @@ import java.util.OptionalLong;
  * record has changed since.
  */
 public final class VolumeService {
-  /** Below the time that the API gives a request. */
-  private static final Duration LISTING_TIME = Duration.ofSeconds(5);
-
   private final Cluster cluster;
   private final VolumeRecords records;
   private final SharedAttachments shared;
@@ -116,43 +112,6 @@ public final class VolumeService {
    */
   public void deleteEvenIfStale(String volumeId, OptionalLong atRevision, Deadline deadline) {
     deleter.deleteEvenIfStale(volumeId, atRevision, deadline);
-  }
-
-  /**
-   * Starts a detached volume's rollback, if the pools have space for it. Newer snapshots remain.
-   */
-  public void rollBack(String volumeId, TakenSnapshot to, OptionalLong atRevision) {
-    if (!to.volume().id().value().equals(volumeId)) {
-      throw Checks.invalid("snapshot %s belongs to volume %s", to.id(), to.volume().id());
-    }
-    VolumeRecord volume = records.require(volumeId).value();
-    Exclusion.require(volume, Exclusion.Request.ROLLBACK);
-    new Rollbacks(cluster)
-        .request(
-            volume,
-            to.snapshot(),
-            LISTING_TIME,
-            false,
-            change ->
-                records.update(
-                    volumeId,
-                    atRevision,
-                    now -> {
-                      Exclusion.require(now, Exclusion.Request.ROLLBACK);
-                      return change.apply(now);
-                    }));
-  }
-
-  /**
-   * Cancels the pending rollback of a detached volume.
-   *
-   * @param force accept a volume that may be partly rolled back
-   */
-  public void cancelRollback(String volumeId, boolean force, OptionalLong atRevision) {
-    var _ = records.require(volumeId);
-    records
-        .update(volumeId, atRevision, record -> RollbackTransitions.cancel(record, force))
-        .ifPresent(it -> CatalogPublisher.publishNow(cluster, it));
   }
 
   /**

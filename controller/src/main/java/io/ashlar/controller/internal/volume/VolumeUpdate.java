@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.parameter.ParameterUpdate;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import java.util.Optional;
@@ -22,7 +23,7 @@ public record VolumeUpdate(Optional<SizeRange> size, ParameterUpdate parameters)
   /**
    * @param storesRequestedSize whether the feature level has that field
    */
-  VolumeRecord applied(VolumeRecord record, boolean storesRequestedSize) {
+  public VolumeRecord applied(VolumeRecord record, boolean storesRequestedSize) {
     VolumeSpec next = applied(record.spec());
     if (storesRequestedSize && next.sizeBytes() != record.spec().sizeBytes()) {
       next = next.withSize(next.sizeBytes(), size.orElseThrow().requiredBytes());
@@ -30,7 +31,7 @@ public record VolumeUpdate(Optional<SizeRange> size, ParameterUpdate parameters)
     return record.withSpec(next);
   }
 
-  VolumeSpec applied(VolumeSpec spec) {
+  public VolumeSpec applied(VolumeSpec spec) {
     long sizeBytes =
         size.map(range -> Sizes.forExpansion(range, spec.sizeBytes())).orElse(spec.sizeBytes());
     return parameters.applied(spec.withSizeBytes(sizeBytes));

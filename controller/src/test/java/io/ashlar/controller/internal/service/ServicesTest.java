@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.controller.internal.attachment.AttachRequest;
+import io.ashlar.controller.internal.parameter.ParameterUpdate;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.internal.request.VolumeWatch;
@@ -15,7 +16,6 @@ import io.ashlar.controller.internal.status.MetadataStatus;
 import io.ashlar.controller.internal.status.Status;
 import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.volume.ClaimSource;
-import io.ashlar.controller.internal.volume.ParameterUpdate;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.internal.volume.VolumeRequest;

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.compat.sample;
 
+import io.ashlar.model.internal.Internal;
 import io.ashlar.sanity.compat.sample.internal.Unsupported;
 
 /** Input of InterfaceListTest: a public type with members that name an internal one. */
@@ -8,6 +9,9 @@ public interface Exposed extends Unsupported {
   record Nested() {}
 
   int internal();
+
+  @Internal
+  int annotated();
 
   Unsupported unsupported();
 

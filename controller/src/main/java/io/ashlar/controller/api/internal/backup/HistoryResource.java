@@ -14,7 +14,7 @@ import io.ashlar.controller.internal.history.Forks;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.request.VolumeRecords;
-import io.ashlar.controller.internal.volume.RewindPoints;
+import io.ashlar.controller.internal.rewind.RewindPoints;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;

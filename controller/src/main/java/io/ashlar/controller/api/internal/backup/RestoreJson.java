@@ -4,7 +4,7 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.backup.Restores;
-import io.ashlar.controller.backup.internal.Standby;
+import io.ashlar.controller.internal.standby.Standby;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;

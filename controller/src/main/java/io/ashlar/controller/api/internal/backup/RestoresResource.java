@@ -12,7 +12,7 @@ import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.api.internal.volume.VolumeJson;
 import io.ashlar.controller.api.internal.volume.VolumeRequests;
 import io.ashlar.controller.backup.Restores;
-import io.ashlar.controller.backup.internal.RestoreToClaim;
+import io.ashlar.controller.internal.restore.RestoreToClaim;
 import io.ashlar.controller.internal.tenancy.DataRoute;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeRecord;

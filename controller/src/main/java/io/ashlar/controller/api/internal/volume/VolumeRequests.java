@@ -1,8 +1,8 @@
 package io.ashlar.controller.api.internal.volume;
 
+import io.ashlar.controller.internal.parameter.ParameterUpdate;
 import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
-import io.ashlar.controller.internal.volume.ParameterUpdate;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.internal.volume.VolumeUpdate;

@@ -11,6 +11,7 @@ import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.api.internal.volume.VolumeRequests.NewVolume;
 import io.ashlar.controller.api.internal.volume.VolumeRequests.VolumeChange;
 import io.ashlar.controller.internal.request.Page;
+import io.ashlar.controller.internal.rewind.RollbackService;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.volume.ClaimName;
@@ -62,11 +63,13 @@ public final class VolumesResource implements Resource {
 
   private final ApiServices context;
   private final VolumeService volumes;
+  private final RollbackService rollbacks;
   private final SnapshotService snapshots;
 
   public VolumesResource(ApiServices context) {
     this.context = context;
     this.volumes = context.services().volumes();
+    this.rollbacks = context.services().rollbacks();
     this.snapshots = context.services().snapshots();
   }
 
@@ -208,7 +211,7 @@ public final class VolumesResource implements Resource {
     } else if (wanted.promote() == null && !wanted.isOfSpec()) {
       TakenSnapshot to = snapshots.requireRollbackTarget(volumeId, wanted.rollbackTo());
       unlessStale(
-          exchange, volumeId, () -> volumes.rollBack(volumeId, to, Requests.revision(exchange)));
+          exchange, volumeId, () -> rollbacks.rollBack(volumeId, to, Requests.revision(exchange)));
     } else {
       throw new RefusedException(
           Kind.INVALID, "with rollbackTo or promote nothing else can be changed");
@@ -220,9 +223,7 @@ public final class VolumesResource implements Resource {
     String volumeId = id(exchange);
     boolean force = Boolean.TRUE.equals(Json.read(exchange, Cancellation.class).force());
     unlessStale(
-        exchange,
-        volumeId,
-        () -> volumes.cancelRollback(volumeId, force, Requests.revision(exchange)));
+        exchange, volumeId, () -> rollbacks.cancel(volumeId, force, Requests.revision(exchange)));
     answer(exchange, volumeId);
   }
 

@@ -1,0 +1,46 @@
+package io.ashlar.controller.internal.parameter;
+
+import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.model.Compression;
+import io.ashlar.model.FailureMode;
+import io.ashlar.model.VolumeParameter;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * New parameter values for an existing volume. Empty ones are left unchanged.
+ *
+ * @param compression applies to blocks written afterwards
+ * @param others the remaining parameters, normalised
+ */
+public record ParameterUpdate(
+    Optional<Integer> replicas,
+    Optional<FailureMode> failureMode,
+    Optional<Compression> compression,
+    Map<String, String> others) {
+  public static final ParameterUpdate NONE =
+      new ParameterUpdate(Optional.empty(), Optional.empty(), Optional.empty(), Map.of());
+
+  /**
+   * @param parameters with the keys of a StorageClass; immutable ones are refused
+   */
+  public static ParameterUpdate parse(Map<String, String> parameters) {
+    return Parameters.changes(parameters);
+  }
+
+  public boolean isAppliedTo(VolumeSpec spec) {
+    return applied(spec).equals(spec);
+  }
+
+  public VolumeSpec applied(VolumeSpec spec) {
+    Map<String, String> values = new TreeMap<>(others);
+    replicas.ifPresent(it -> values.put(VolumeParameter.REPLICAS.key(), it.toString()));
+    failureMode.ifPresent(it -> values.put(VolumeParameter.FAILURE_MODE.key(), it.text()));
+    compression.ifPresent(it -> values.put(VolumeParameter.COMPRESSION.key(), it.text()));
+    Parameters next = Parameters.of(Parameters.ofSpec(spec), values);
+    return spec.withCopies(next.replicas(), next.failureMode())
+        .withCompression(next.compression())
+        .withSettings(next.settings());
+  }
+}

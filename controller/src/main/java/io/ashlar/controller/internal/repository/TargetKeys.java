@@ -1,0 +1,100 @@
+package io.ashlar.controller.internal.repository;
+
+import io.ashlar.backup.internal.RepositoryKeys;
+import io.ashlar.control.v1.RepositoryKey;
+import io.ashlar.control.v1.SyncKeysReply;
+import io.ashlar.control.v1.SyncKeysRequest;
+import io.ashlar.controller.backup.internal.Movers;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.keys.KeyException;
+import io.ashlar.keys.Keyring;
+import io.ashlar.keys.WrappedKey;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Finds or creates the key of an encrypted target, and keeps a copy under the current wrapping key
+ * in its repository.
+ */
+record TargetKeys(Movers movers, TargetCredentials credentials) {
+  /**
+   * @param warning why the repository lacks a copy under the current wrapping key, or empty
+   */
+  record Synced(TargetRecord target, String warning) {}
+
+  Synced sync(TargetRecord target, String node) {
+    if (!target.spec().encrypts()) {
+      return new Synced(target, "");
+    }
+    SyncKeysRequest read =
+        SyncKeysRequest.newBuilder().setTarget(credentials.withoutKey(target.spec())).build();
+    return TargetCredentials.refusing(
+        () -> sync(target, node, read, credentials.keyring(target.spec())));
+  }
+
+  private Synced sync(TargetRecord target, String node, SyncKeysRequest read, Keyring keyring) {
+    SyncKeysReply found = call(node, read);
+    if (found.getId().isEmpty() && target.mayCreate()) {
+      found = call(node, adding(read, keyring, keyring.newKey()).setCreate(true).build());
+    }
+    if (found.getId().isEmpty()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "there is no backup repository at the target: check its URL, and that a directory is"
+              + " shared by all nodes");
+    }
+    List<WrappedKey> stored =
+        found.getCopiesList().stream()
+            .map(it -> new WrappedKey(it.getText(), it.getCheck()))
+            .toList();
+    WrappedKey usable =
+        RepositoryKeys.unlock(
+                found.getId(),
+                Stream.concat(target.key().stream(), stored.stream()).distinct().toList(),
+                keyring)
+            .wrapped();
+    requireSameKey(target, usable);
+    if (target.spec().readOnly()) {
+      return new Synced(target.withKey(usable), "");
+    }
+    try {
+      WrappedKey current = keyring.renewed(usable).orElse(usable);
+      if (!stored.contains(current)) {
+        var _ = call(node, adding(read, keyring, current).build());
+      }
+      return new Synced(target.withKey(current), "");
+    } catch (KeyException | RefusedException failed) {
+      return new Synced(
+          target.withKey(usable),
+          "its key cannot be stored under the current wrapping key: " + failed.getMessage());
+    }
+  }
+
+  /** The repository's marker is not authenticated, so write access could name any stored key. */
+  private static void requireSameKey(TargetRecord target, WrappedKey found) {
+    if (target.initialized().equals(target.spec().location())
+        && target.key().filter(it -> !it.check().equals(found.check())).isPresent()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "the repository has another key than before, which does not open its earlier backups:"
+              + " another repository was copied over it. Put its objects back. If you replaced it"
+              + " on purpose, delete the target and add it again");
+    }
+  }
+
+  private static SyncKeysRequest.Builder adding(
+      SyncKeysRequest read, Keyring keyring, WrappedKey key) {
+    return read.toBuilder()
+        .setAdd(
+            RepositoryKey.newBuilder()
+                .setId(keyring.unwrap(key).ofRepository().check())
+                .setText(key.text())
+                .setCheck(key.check()));
+  }
+
+  private SyncKeysReply call(String node, SyncKeysRequest request) {
+    return movers.call(node, Movers.TIMEOUT, stub -> stub.syncKeys(request));
+  }
+}

@@ -1,0 +1,130 @@
+package io.ashlar.controller.internal.restore;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.controller.backup.BackupEnvironment;
+import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.backup.internal.ClaimClass;
+import io.ashlar.controller.internal.parameter.LabelParameters;
+import io.ashlar.controller.internal.parameter.ParameterLocks;
+import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.tenancy.DataAccess;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.internal.OriginalClaim;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Restores a backup to a new volume with a claim. The claim is bound at once; its pods wait until
+ * the volume is complete, or promoted.
+ */
+public record RestoreToClaim(
+    Restores restores,
+    VolumeRecords records,
+    BackupEnvironment environment,
+    Optional<ClaimObjects> objects) {
+  private static final Pattern CLAIM =
+      Pattern.compile("([a-z0-9][-a-z0-9]{0,62})[/:]([a-z0-9][-.a-z0-9]{0,252})");
+
+  /** The name of the volume, if the request gives none. The same for a repeated request. */
+  public String volumeName(BackupRecord backup, String claim) {
+    return IntStream.iterate(0, turn -> turn + 1)
+        .mapToObj(
+            turn ->
+                "restored-"
+                    + VolumeKeys.ofName(backup.id() + " " + claim.replace(':', '/') + " " + turn))
+        .filter(
+            name ->
+                records.findByIdOrName(name).filter(it -> hasLostItsClaim(it.value())).isEmpty())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Such a volume has the writes of an earlier claim, and not the backup's data. */
+  private boolean hasLostItsClaim(VolumeRecord volume) {
+    return volume.deleted()
+        || (volume.spec().claim().isPresent()
+            && objects().flatMap(it -> it.templateOf(volume)).isEmpty());
+  }
+
+  /**
+   * Idempotent. Creates no volume if the claim exists already, or would not be admitted.
+   *
+   * @param request its parameters override those of the class, unless they are locked
+   */
+  public VolumeRecord restore(
+      VolumeRequest request,
+      BackupRecord backup,
+      String claim,
+      String storageClass,
+      boolean standby,
+      String keySecret) {
+    return create(
+        request,
+        claim,
+        storageClass,
+        keySecret,
+        Optional.of(backup),
+        inClass -> restores.create(inClass, backup, standby, keySecret));
+  }
+
+  /** The same for a volume that is filled in another way. */
+  public VolumeRecord create(
+      VolumeRequest request,
+      String claim,
+      String storageClass,
+      String keySecret,
+      Function<VolumeRequest, VolumeRecord> creator) {
+    return create(request, claim, storageClass, keySecret, Optional.empty(), creator);
+  }
+
+  private VolumeRecord create(
+      VolumeRequest request,
+      String claim,
+      String storageClass,
+      String keySecret,
+      Optional<BackupRecord> backup,
+      Function<VolumeRequest, VolumeRecord> creator) {
+    Matcher name = CLAIM.matcher(claim);
+    require(
+        name.matches(), "invalid claim '%s': expected NAMESPACE/NAME, such as shop/data", claim);
+    ClaimClass chosen =
+        environment.claimClass(
+            new ClaimClass.Request(
+                name.group(1),
+                name.group(2),
+                storageClass,
+                request.name(),
+                request.uses().getFirst(),
+                keySecret,
+                backup.flatMap(it -> OriginalClaim.of(it, claim))));
+    ParameterLocks.requireKeptInClass(chosen.parameters(), request.parameters());
+    ClaimObjects claims = objects.orElseThrow();
+    new DataAccess(objects)
+        .admitNewClaim(chosen.template(), request.name(), request.size().requiredBytes());
+    Map<String, String> parameters = new TreeMap<>(chosen.parameters());
+    backup.ifPresent(
+        it ->
+            parameters.putAll(
+                LabelParameters.of(
+                    chosen.template().labels(),
+                    chosen.parameters(),
+                    it.manifest().volume().parameters())));
+    parameters.putAll(request.parameters());
+    VolumeRecord volume =
+        creator.apply(
+            VolumeRequest.of(
+                request.name(), request.size(), request.uses().getFirst(), parameters));
+    claims.bind(chosen.template(), volume);
+    return volume;
+  }
+}

@@ -1,0 +1,136 @@
+package io.ashlar.controller.internal.schedule;
+
+import io.ashlar.controller.backup.BackupSnapshots;
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.backup.internal.Movers;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Takes a schedule's snapshots and backups, between their pods' hooks if they have any. With hooks,
+ * a call only returns the work, which blocks and is to be repeated until it returns true. If a hook
+ * fails, the snapshot is still crash-consistent, so the work takes it and refuses afterwards.
+ */
+public record HookedRuns(
+    Catalog catalog,
+    VolumeRecords records,
+    Hooks hooks,
+    BackupSnapshots snapshots,
+    Backups backups,
+    Targets targets) {
+  boolean hasBegun(String name) {
+    return hooks.begun(name).isPresent();
+  }
+
+  Optional<BooleanSupplier> snapshot(String name, List<VolumeRecord> volumes, Duration interval) {
+    boolean taken =
+        volumes.stream()
+            .allMatch(
+                it ->
+                    SnapshotChanges.taken(
+                            it, volumes.size() == 1 ? name : name + "@" + it.id(), false)
+                        .isPresent());
+    Optional<Hooks.Run> run =
+        hooks.begun(name).or(() -> taken ? Optional.empty() : hooks.of(volumes, interval));
+    if (run.isEmpty()) {
+      take(name, volumes);
+    }
+    return run.map(it -> () -> snapshotBetweenHooks(it, name, volumes));
+  }
+
+  private boolean snapshotBetweenHooks(Hooks.Run run, String name, List<VolumeRecord> volumes) {
+    if (!run.begin(name) || !takeAndEnd(run, name, volumes)) {
+      return false;
+    }
+    report(run);
+    return true;
+  }
+
+  Optional<BooleanSupplier> backUp(Backups.Request request, Duration interval) {
+    List<VolumeRecord> volumes = request.volumes();
+    Optional<Hooks.Run> found = hooks.begun(request.name()).or(() -> hooks.of(volumes, interval));
+    if (found.isEmpty()) {
+      backups.create(request);
+    }
+    return found.map(it -> () -> backUpBetweenHooks(it, request));
+  }
+
+  private boolean backUpBetweenHooks(Hooks.Run run, Backups.Request request) {
+    List<VolumeRecord> volumes = request.volumes();
+    long recorded =
+        volumes.stream()
+            .map(it -> volumes.size() == 1 ? request.name() : Backups.nameFor(request.name(), it))
+            .filter(it -> catalog.backups.get(VolumeKeys.ofName(it)).isPresent())
+            .count();
+    if (recorded < volumes.size()) {
+      if (recorded > 0 && !hasBegun(request.name())) {
+        throw new RefusedException(
+            Kind.WRONG_STATE, "the run was interrupted, and its group is incomplete");
+      }
+      targets.requireWritable(request.target());
+      if (!run.begin(request.name()) || !takeAndRecord(run, request)) {
+        return false;
+      }
+    }
+    report(run);
+    return true;
+  }
+
+  /** The backups are recorded last, so that their manifests have the outcome of both hooks. */
+  private boolean takeAndRecord(Hooks.Run run, Backups.Request request) {
+    String group = BackupRecord.SNAPSHOT_PREFIX + run.token;
+    snapshots.reserve(group);
+    if (!takeAndEnd(run, group, request.volumes())) {
+      return false;
+    }
+    List<VolumeRecord> taken =
+        request.volumes().stream().map(it -> records.require(it.id().value()).value()).toList();
+    backups.createTaken(
+        new Backups.Request(
+            request.name(), request.target(), taken, request.schedule(), request.options()),
+        group,
+        run::failureFor);
+    snapshots.unreserve(group);
+    return true;
+  }
+
+  private boolean takeAndEnd(Hooks.Run run, String name, List<VolumeRecord> volumes) {
+    try {
+      take(name, volumes);
+    } catch (RuntimeException failed) {
+      if (Movers.isTransient(failed) && !run.isOverdue()) {
+        return false;
+      }
+      run.end(false);
+      if (!Movers.isTransient(failed)) {
+        throw failed;
+      }
+      return true;
+    }
+    run.end(true);
+    return true;
+  }
+
+  private void take(String name, List<VolumeRecord> volumes) {
+    snapshots.take(name, volumes.stream().map(it -> it.id().value()).toList());
+  }
+
+  private static void report(Hooks.Run run) {
+    run.firstFailure()
+        .ifPresent(
+            it -> {
+              throw new RefusedException(Kind.WRONG_STATE, "%s", it);
+            });
+  }
+}

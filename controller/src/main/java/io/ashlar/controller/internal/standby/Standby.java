@@ -1,0 +1,181 @@
+package io.ashlar.controller.internal.standby;
+
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Cron;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.TargetRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Decides what a standby applies next, and whether it is stuck or old. Pure.
+ *
+ * @param target empty if it was deleted
+ * @param backups of the source volume in that target
+ * @param usable whether a backup and the rest of its group are complete and undamaged
+ * @param replacement the newest backup of a volume that has taken over the source's claim
+ */
+public record Standby(
+    Restore restore,
+    Optional<TargetRecord> target,
+    List<BackupRecord> backups,
+    Predicate<BackupRecord> usable,
+    Supplier<Optional<BackupRecord>> replacement) {
+  /** Two missed runs, and one interval for the upload and for applying it. */
+  private static final int INTERVALS_ALLOWED = 3;
+
+  private static final Duration SLACK = Duration.ofMinutes(1);
+
+  /** For a source whose backups show no schedule. */
+  private static final Duration DEFAULT_AGE_MAX = Duration.ofDays(2);
+
+  /** The newest usable backup, if it is newer than the applied one. */
+  public Optional<BackupRecord> next() {
+    return newest(newer().filter(usable));
+  }
+
+  private Stream<BackupRecord> newer() {
+    int applied = restore.applied().map(Restore.Applied::snapshot).orElse(0);
+    return backups.stream().filter(it -> it.snapshot() > applied);
+  }
+
+  private static Optional<BackupRecord> newest(Stream<BackupRecord> backups) {
+    return backups.max(Comparator.comparingInt(BackupRecord::snapshot));
+  }
+
+  /** Names a damaged backup that is newer than any that the standby holds or can apply. */
+  public Optional<String> skipped() {
+    int reachable = next().map(BackupRecord::snapshot).orElse(0);
+    return newest(newer().filter(it -> it.damaged() && it.snapshot() > reachable))
+        .map(
+            it ->
+                "the newer backup '%s' is damaged: %s"
+                    .formatted(it.manifest().name(), it.problem()));
+  }
+
+  /** The new volume may be empty or have another key, so the standby does not follow it unasked. */
+  public Optional<String> sourceReplaced() {
+    return replacement
+        .get()
+        .map(
+            it ->
+                "its source's claim has moved to another volume; create a new standby from backup "
+                    + it.id());
+  }
+
+  /** It holds no backup, and there is none to apply. */
+  public boolean hasNothingToHold() {
+    return restore.applied().isEmpty() && restore.applying().isEmpty() && next().isEmpty();
+  }
+
+  /** Why the standby cannot catch up with its source; empty if it can. */
+  public Optional<String> obstacle() {
+    String name = restore.source().target();
+    if (target.isEmpty()) {
+      return Optional.of("its target '%s' does not exist; add it again".formatted(name));
+    }
+    if (!target.get().available() && !target.get().message().isEmpty()) {
+      return Optional.of(
+          "its target '%s' is unavailable: %s".formatted(name, target.get().message()));
+    }
+    if (restore.attempt().keepsFailing()) {
+      return Optional.of(restore.attempt().message());
+    }
+    if (hasNothingToHold()) {
+      return skipped()
+          .or(() -> Optional.of("it holds no backup, and the target has no usable one"));
+    }
+    return sourceReplaced().or(this::skipped);
+  }
+
+  /** For how long its data has been older than {@link #ageMax}; zero until it holds a backup. */
+  public Duration overdue(long nowMillis) {
+    return restore
+        .applied()
+        .map(it -> Duration.ofMillis(nowMillis - it.createdMillis()).minus(ageMax()))
+        .filter(Duration::isPositive)
+        .orElse(Duration.ZERO);
+  }
+
+  /** Describes an overdue standby. */
+  public Optional<String> lateness(long nowMillis) {
+    return restore
+        .applied()
+        .filter(_ -> overdue(nowMillis).isPositive())
+        .map(
+            it ->
+                "its data is from %s, and %s"
+                    .formatted(
+                        Instant.ofEpochMilli(it.createdMillis()).truncatedTo(ChronoUnit.SECONDS),
+                        next().isPresent()
+                            ? "a newer backup is not applied yet"
+                            : "the target has no newer usable backup"));
+  }
+
+  /**
+   * The schedule may be in another cluster, so its interval is read from its backups. The longest
+   * one allows for nights and weekends.
+   */
+  private Duration ageMax() {
+    List<BackupRecord> scheduled =
+        backups.stream().filter(it -> !it.manifest().schedule().isEmpty()).toList();
+    return scheduled.stream()
+        .collect(Collectors.groupingBy(it -> it.manifest().schedule()))
+        .values()
+        .stream()
+        .flatMap(it -> newest(it.stream()).stream())
+        // Of several schedules the most frequent counts, unless it had stopped before the newest
+        // backup.
+        .filter(
+            it ->
+                it.createdMillis()
+                        + INTERVALS_ALLOWED * 1000 * it.manifest().intervalSeconds().orElse(0L)
+                    >= newest(scheduled.stream()).orElseThrow().createdMillis())
+        .flatMap(it -> it.manifest().intervalSeconds().stream())
+        .min(Long::compare)
+        .map(Duration::ofSeconds)
+        .or(() -> longestGap(scheduled))
+        .map(
+            interval ->
+                interval
+                    .multipliedBy(INTERVALS_ALLOWED)
+                    .plusSeconds(target.map(it -> it.spec().pollSeconds()).orElse(0))
+                    .plus(SLACK))
+        .orElse(DEFAULT_AGE_MAX);
+  }
+
+  /** For {@link io.ashlar.backup.Manifest#intervalSeconds}. */
+  public static long intervalSeconds(Cron times, long nowMillis) {
+    long longest = 0;
+    long from = nowMillis;
+    for (int run = 0; run < INTERVALS_ALLOWED; run++) {
+      long next = times.nextMillis(from);
+      longest = Math.max(longest, next - from);
+      from = next;
+    }
+    return Math.ceilDiv(longest, 1000);
+  }
+
+  /** For backups up to 0.3.0, which do not state their interval. */
+  private static Optional<Duration> longestGap(List<BackupRecord> scheduled) {
+    String schedule = newest(scheduled.stream()).map(it -> it.manifest().schedule()).orElse("");
+    long[] times =
+        scheduled.stream()
+            .filter(it -> it.manifest().schedule().equals(schedule))
+            .mapToLong(BackupRecord::createdMillis)
+            .sorted()
+            .toArray();
+    return IntStream.range(1, times.length)
+        .mapToObj(i -> Duration.ofMillis(times[i] - times[i - 1]))
+        .max(Comparator.naturalOrder());
+  }
+}

@@ -1,0 +1,53 @@
+package io.ashlar.controller.internal.standby;
+
+import io.ashlar.control.v1.DecideRequest;
+import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.backup.internal.Movers;
+import io.ashlar.controller.internal.repository.TargetCredentials;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.Sha256;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.NodeId;
+
+/**
+ * Decides, in the target, which volume continues from a final backup: the demoted one or one
+ * standby. Neither cluster sees the other's volumes, and their backups appear too late for this.
+ */
+public record Succession(
+    Cluster cluster, Catalog catalog, Movers movers, TargetCredentials credentials) {
+  private static final String CANCELLED = "cancelled";
+  private static final String PROMOTED = "promoted";
+
+  /** Whether the volume may be written from now on. Blocks. */
+  boolean claim(String target, VolumeRecord volume, String finalBackup, boolean cancelling) {
+    // The group first, so that a cancellation and a promotion do not divide it between them.
+    String outcome = cancelling ? CANCELLED : PROMOTED;
+    return catalog
+            .byId(finalBackup)
+            .map(it -> wins(target, it.value().manifest().group(), outcome))
+            .orElse(true)
+        && wins(target, finalBackup, volume.id().value());
+  }
+
+  private boolean wins(String target, String subject, String proposal) {
+    NodeId node =
+        Movers.pick(movers.all(), (int) cluster.rng().nextLong())
+            .orElseThrow(() -> new RefusedException(Kind.UNREACHABLE, "no node is reachable"));
+    DecideRequest request =
+        DecideRequest.newBuilder()
+            .setTarget(credentials.access(target))
+            .setSubject(Sha256.hex(subject))
+            .setProposal(proposal)
+            .build();
+    String decision =
+        movers.call(node.value(), Movers.TIMEOUT, it -> it.decide(request)).getDecision();
+    if (decision.isEmpty()) {
+      throw new RefusedException(
+          Kind.IN_PROGRESS,
+          "a promotion or a cancellation of the same demotion is in progress elsewhere. Retry.");
+    }
+    return decision.equals(proposal);
+  }
+}
