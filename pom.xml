@@ -266,6 +266,16 @@
       </dependency>
       <dependency>
         <groupId>io.fabric8</groupId>
+        <artifactId>generator-annotations</artifactId>
+        <version>${kubernetes-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>crd-generator-api-v2</artifactId>
+        <version>${kubernetes-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
         <artifactId>kubernetes-httpclient-jdk</artifactId>
         <version>${kubernetes-client.version}</version>
       </dependency>

@@ -13,12 +13,12 @@ spec:
         apiVersions: ["*"]
         operations: [CREATE, UPDATE, DELETE]
         resources: ["*"]
-    # Administrators write these.
+    # Users write these.
     excludeResourceRules:
       - apiGroups: [ashlar.io]
         apiVersions: ["*"]
         operations: ["*"]
-        resources: [ashlarbackuptargets, ashlarschedules]
+        resources: [ashlarbackuptargets, ashlarschedules, {{ include "ashlar.declaredKinds" . }}]
   validations:
     - expression: request.userInfo.username == "system:serviceaccount:{{ .Release.Namespace }}:ashlar-controller"
       message: >-

@@ -5,6 +5,7 @@ import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.StandaloneEnvironment;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.resource.DeclaredResources;
 import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.keys.ClusterKeyStore;
@@ -79,6 +80,11 @@ interface Backend extends AutoCloseable {
   }
 
   default Optional<ClaimObjects> claimObjects() {
+    return Optional.empty();
+  }
+
+  /** The custom resources that users write. */
+  default Optional<DeclaredResources> resources() {
     return Optional.empty();
   }
 

@@ -5,6 +5,8 @@ import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.resource.DeclaredResources;
+import io.ashlar.controller.internal.resource.ResourceKind;
 import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.keys.ClusterKeyStore;
@@ -20,6 +22,7 @@ import io.ashlar.controller.kubernetes.ServiceAccountTokens;
 import io.ashlar.controller.kubernetes.internal.ApiOutages;
 import io.ashlar.controller.kubernetes.internal.DefaultClass;
 import io.ashlar.controller.kubernetes.internal.RetainedPods;
+import io.ashlar.controller.kubernetes.internal.WatchedResources;
 import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.orchestrator.ClaimUsers;
 import io.ashlar.controller.orchestrator.Orchestrator;
@@ -48,6 +51,7 @@ final class KubernetesBackend implements Backend {
   private final KubernetesClient client;
   private final KubernetesStore store;
   private final PodsByClaim pods;
+  private final WatchedResources resources;
   private final BackendConfig.Kubernetes config;
   private final Optional<TrustStore> trust;
   private final KubernetesOrchestrator orchestrator;
@@ -60,6 +64,7 @@ final class KubernetesBackend implements Backend {
     this.client = client;
     this.store = new KubernetesStore(client);
     this.pods = new PodsByClaim(client);
+    this.resources = new WatchedResources(client);
     this.config = config;
     upgradeDefinitions();
     this.trust = config.tlsSecret().map(this::trust);
@@ -78,6 +83,7 @@ final class KubernetesBackend implements Backend {
     while (true) {
       try {
         CrdInstaller.upgrade(client);
+        CrdInstaller.upgrade(client, ResourceKinds.ALL.stream().map(ResourceKind::plural).toList());
         return;
       } catch (StoreException failed) {
         if (!(failed.getCause() instanceof KubernetesClientException cause
@@ -167,6 +173,11 @@ final class KubernetesBackend implements Backend {
   }
 
   @Override
+  public Optional<DeclaredResources> resources() {
+    return Optional.of(resources);
+  }
+
+  @Override
   public ClaimUsers claimUsers() {
     return pods;
   }
@@ -178,6 +189,7 @@ final class KubernetesBackend implements Backend {
 
   @Override
   public void close() {
+    resources.close();
     pods.close();
     orchestrator.close();
     store.close();

@@ -83,12 +83,12 @@ final class ArchitectureTest {
   void eachLayerUsesOnlyThoseBelowIt() {
     List<String> layers =
         List.of(
-            "csi|api|kubernetes|admission",
+            "csi|api|kubernetes|admission|internal.declared",
             "backup|internal.(volume|snapshot|attachment|status|operation|request|node|diagnosis"
                 + "|parameter|rewind|branch|restore|schedule|standby|repository)",
             "reconcile|failover|recovery|share|health|internal.(observe|expand)",
             "placement|internal.(health|history|location|clone|space|tenancy)",
-            "nodes|orchestrator|store|internal.ports",
+            "nodes|orchestrator|store|internal.(ports|resource)",
             "state");
     for (int i = 1; i < layers.size(); i++) {
       Predicate<JavaClass> layer = in(layers.get(i));
@@ -290,8 +290,11 @@ final class ArchitectureTest {
         .and()
         .doNotHaveSimpleName("KubernetesBackend")
         .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("io.fabric8..")
+        .dependOnClassesThat(
+            JavaClass.Predicates.resideInAPackage("io.fabric8..")
+                // These only describe a schema.
+                .and(
+                    JavaClass.Predicates.resideOutsideOfPackage("io.fabric8.generator.annotation")))
         .check(CLASSES);
   }
 

@@ -115,7 +115,8 @@ final class ManualManifestsTest {
   }
 
   private static List<String> ofCustomResource(JsonNode resource) throws IOException {
-    String plural = resource.path("kind").asText().toLowerCase(Locale.ROOT) + "s";
+    String plural =
+        resource.path("kind").asText().toLowerCase(Locale.ROOT).replaceFirst("y$", "ie") + "s";
     JsonNode version =
         YAML.readTree(CHART.resolve("crds/" + plural + ".yaml").toFile()).at("/spec/versions/0");
     assertThat(resource.path("apiVersion").asText()).endsWith("/" + version.path("name").asText());

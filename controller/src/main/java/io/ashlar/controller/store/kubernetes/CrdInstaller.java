@@ -4,12 +4,15 @@ import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.ClusterStore.StoreException;
+import io.ashlar.model.internal.Internal;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +29,15 @@ public final class CrdInstaller {
   private CrdInstaller() {}
 
   public static void upgrade(KubernetesClient client) {
-    for (Collection collection : Collection.values()) {
-      CustomResourceDefinition bundled = bundled(client, collection);
+    upgrade(
+        client, Stream.of(Collection.values()).map(it -> Resources.of(it).getPlural()).toList());
+  }
+
+  /** The same for kinds that hold no records. A missing definition is created. */
+  @Internal
+  public static void upgrade(KubernetesClient client, List<String> plurals) {
+    for (String plural : plurals) {
+      CustomResourceDefinition bundled = bundled(client, plural);
       String name = bundled.getMetadata().getName();
       try {
         CustomResourceDefinition installed = client.resource(bundled).get();
@@ -49,9 +59,8 @@ public final class CrdInstaller {
     }
   }
 
-  private static CustomResourceDefinition bundled(KubernetesClient client, Collection collection) {
-    try (InputStream yaml =
-        CrdInstaller.class.getResourceAsStream(Resources.of(collection).getPlural() + ".yaml")) {
+  private static CustomResourceDefinition bundled(KubernetesClient client, String plural) {
+    try (InputStream yaml = CrdInstaller.class.getResourceAsStream(plural + ".yaml")) {
       return client.getKubernetesSerialization().unmarshal(yaml, CustomResourceDefinition.class);
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
