@@ -2,9 +2,9 @@ package io.ashlar.controller.backup;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.controller.internal.standby.Successor;
 import com.google.common.cache.CacheBuilder;
 import io.ashlar.backup.Manifest;
-import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.location.Locations;
 import io.ashlar.controller.internal.repository.SasExpiries;
 import io.ashlar.controller.internal.repository.TargetChanges;
@@ -18,7 +18,6 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
-import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
@@ -187,35 +186,15 @@ public final class Catalog implements AutoCloseable {
     return newest(volumeId, target, it -> it.good() && it.base() && it.target().equals(target));
   }
 
-  /** A standby beside the backups that it follows, from the caches. */
-  public Standby following(Restore standby) {
+  /** A standby in this state, beside the backups that it follows, from the caches. */
+  public Standby following(VolumeRecord volume, Restore standby) {
     Restore.Source source = standby.source();
     return new Standby(
         standby,
         targets.cached().get(source.target()).map(Versioned::value),
         ofVolume(source.volume(), source.target()).toList(),
         this::isUsable,
-        () -> replacementOf(source));
-  }
-
-  private Optional<BackupRecord> replacementOf(Restore.Source source) {
-    return newest(source.volume(), source.target(), BackupRecord::good)
-        .flatMap(
-            last ->
-                withTerm(VolumeHistory.claimTerm(Histories.claimOf(last))).stream()
-                    .map(Versioned::value)
-                    .filter(
-                        it ->
-                            it.good()
-                                && it.manifest()
-                                    .lineage()
-                                    .filter(lineage -> lineage.tookClaimOf(last.manifest()))
-                                    .isPresent())
-                    .max(
-                        Comparator.comparingLong(
-                                (BackupRecord it) ->
-                                    it.manifest().lineage().orElseThrow().sequence())
-                            .thenComparingInt(BackupRecord::snapshot)));
+        Successor.of(this, volume, source));
   }
 
   /** The first backups of the volumes that have taken over from a final backup, oldest first. */
@@ -233,7 +212,7 @@ public final class Catalog implements AutoCloseable {
   public Optional<Standby> standby(VolumeRecord volume) {
     return RestoreChanges.active(volume)
         .filter(it -> it.follows() && volume.visible())
-        .map(this::following);
+        .map(it -> following(volume, it));
   }
 
   /** A consistent read. */

@@ -279,6 +279,77 @@ final class ClaimHistoryTest {
     assertThat(site.reports("SplitBrain", volume)).isFalse();
   }
 
+  private VolumeId replaceByRestore(VolumeId volume, String backup) {
+    VolumeId next = restore(site, backup, false);
+    site.delete(volume);
+    site.bind(next, "db");
+    settle();
+    return next;
+  }
+
+  private void assertHolds(VolumeId standby, long token) {
+    settle();
+    assertThat(other.content(standby).token()).isEqualTo(token);
+    assertThat(other.reports("StandbyStuck", standby)).isFalse();
+  }
+
+  @Test
+  void aStandbyFollowsItsClaimAndTakesOver() {
+    VolumeId volume = claim("db");
+    var _ = writeAndBackUp(volume);
+    var _ = writeAndBackUp(volume);
+    VolumeId standby = restore(other, original.content.of(volume).getLast().id(), true);
+
+    purge(volume);
+    volume = claim("db");
+    assertHolds(standby, writeAndBackUp(volume));
+
+    volume = replaceByRestore(volume, original.content.of(volume).getLast().id());
+    assertHolds(standby, writeAndBackUp(volume));
+
+    VolumeId migrated = claim("db-copy");
+    settle();
+    site.delete(volume);
+    site.bind(migrated, "db");
+    settle();
+    long token = site.write(migrated);
+    site.stopPod(migrated);
+    site.call(() -> site.restores().demote(List.of(site.record(migrated)), ModelSite.TARGET, ""));
+    site.await("the final backup", () -> !original.content.of(migrated).isEmpty());
+    other.call(
+        () -> other.restores().promote(other.record(standby), Restores.Promotion.SWITCHOVER));
+    settle();
+    assertThat(other.read(standby)).isEqualTo(token);
+  }
+
+  @Test
+  void aStandbyFindsItsClaimAfterItsSourcesBackupsAreGone() {
+    VolumeId volume = claim("db");
+    var _ = site.write(volume);
+    String first = site.backUp(volume).id();
+    VolumeId standby = restore(other, first, true);
+    VolumeId next = replaceByRestore(volume, first);
+    original.content.manifests.remove(first);
+    settle();
+
+    assertHolds(standby, writeAndBackUp(next));
+  }
+
+  @Test
+  void aStandbyKeepsItsDataWhenItsClaimStartsEmpty() {
+    VolumeId volume = claim("db");
+    long token = site.write(volume);
+    VolumeId standby = restore(other, site.backUp(volume).id(), true);
+    purge(volume);
+    VolumeId empty = site.provision("db", Map.of("ashlar.io/restore-from", "none"));
+    settle();
+    var _ = writeAndBackUp(empty);
+    settle();
+
+    assertThat(other.content(standby).token()).isEqualTo(token);
+    assertThat(other.reports("StandbyStuck", standby)).isTrue();
+  }
+
   @Test
   void aNodeOverItsMemoryBudgetStopsNoBackup() {
     List<VolumeId> volumes = List.of(claim("a"), claim("b"));

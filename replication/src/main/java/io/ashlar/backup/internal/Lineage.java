@@ -1,7 +1,7 @@
 package io.ashlar.backup.internal;
 
+import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.ashlar.backup.Manifest;
 import io.ashlar.model.StoredAs;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,12 +67,15 @@ public record Lineage(
     return supersededUpTo(volume) >= 0;
   }
 
-  /** Whether this volume has replaced that backup's volume within its cluster. */
-  public boolean tookClaimOf(Manifest backup) {
-    Lineage other = backup.lineage().orElse(root(cluster));
-    return other.cluster.equals(cluster)
-        && sequence > other.sequence
-        && supersededUpTo(backup.volume().id()) == EVERYTHING;
+  /**
+   * Whether this volume has replaced that one within its cluster.
+   *
+   * @param its empty if no backup of that volume is left
+   */
+  public boolean tookClaimOf(String volume, Optional<Lineage> its) {
+    return supersededUpTo(volume) == EVERYTHING
+        && its.map(it -> (it.cluster.isEmpty() || it.cluster.equals(cluster)) && sequence > it.sequence)
+            .orElse(forkedFrom.isEmpty());
   }
 
   public Lineage since(long millis) {

@@ -95,6 +95,8 @@ public enum Feature {
   HISTORY_NOTES(5),
   /** A volume's lineage has the names of its claim's earlier volumes. */
   FORMER_NAMES(5),
+  /** A standby follows its source's claim to another volume. */
+  STANDBY_FOLLOWS_CLAIM(5),
   /** A running job of the data mover can get new credentials. */
   CREDENTIAL_RENEWAL(5),
   /** Azure targets can use the node daemons' workload identity. */

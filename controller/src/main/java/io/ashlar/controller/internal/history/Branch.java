@@ -61,7 +61,7 @@ public record Branch(
             .limit(1));
   }
 
-  private Stream<BackupRecord> backups() {
+  public Stream<BackupRecord> backups() {
     return points.stream().flatMap(it -> it.backup().stream());
   }
 

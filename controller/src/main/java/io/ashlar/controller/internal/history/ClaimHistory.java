@@ -106,6 +106,32 @@ public record ClaimHistory(String cluster, List<Branch> branches) {
   }
 
   /**
+   * The latest volume that has taken over the claim of this one within its cluster, with the
+   * backups that it has had since. A rehearsal in another cluster never counts.
+   */
+  public Optional<Branch> holderAfter(String volume) {
+    Optional<Lineage> former = branch(volume).map(Branch::lineage);
+    Predicate<RestorePoint> sinceTakeover =
+        point ->
+            point
+                .backup()
+                .filter(it -> it.phase() == BackupRecord.Phase.READY)
+                .flatMap(it -> it.manifest().lineage())
+                .filter(it -> it.tookClaimOf(volume, former))
+                .isPresent();
+    return branches.reversed().stream()
+        .map(
+            it ->
+                new Branch(
+                    it.volume(),
+                    it.lineage(),
+                    it.record(),
+                    it.points().stream().filter(sinceTakeover).toList()))
+        .filter(Branch::hasData)
+        .findFirst();
+  }
+
+  /**
    * The claim's data at a time: the newest wanted point from which its content then descended.
    *
    * @param head the branch that holds the claim now

@@ -92,6 +92,19 @@ public record Histories(Cluster cluster, Backups backups) {
   /** From exactly these records. */
   public ClaimHistory of(
       String claim, List<VolumeRecord> volumes, List<Versioned<BackupRecord>> stored) {
+    return assemble(backups.clusterId.get(), claim, volumes, stored);
+  }
+
+  /** As a target shows it to any cluster. */
+  public static ClaimHistory ofBackups(List<Versioned<BackupRecord>> stored) {
+    return assemble("", "", List.of(), stored);
+  }
+
+  private static ClaimHistory assemble(
+      String clusterId,
+      String claim,
+      List<VolumeRecord> volumes,
+      List<Versioned<BackupRecord>> stored) {
     Map<String, VolumeRecord> records = new TreeMap<>();
     volumes.forEach(it -> records.put(it.id().value(), it));
     Set<String> seen = new HashSet<>();
@@ -108,6 +121,7 @@ public record Histories(Cluster cluster, Backups backups) {
       branches.put(
           id,
           branch(
+              clusterId,
               claim,
               id,
               Optional.ofNullable(records.get(id)),
@@ -115,11 +129,11 @@ public record Histories(Cluster cluster, Backups backups) {
     }
     for (Branch source : List.copyOf(branches.values())) {
       HistoryNotes.promotions(source.notes()).stream()
-          .filter(it -> !it.cluster().equals(backups.clusterId.get()))
+          .filter(it -> !it.cluster().equals(clusterId))
           .forEach(it -> branches.putIfAbsent(it.volume(), noted(source, it)));
     }
     return new ClaimHistory(
-        backups.clusterId.get(),
+        clusterId,
         branches.values().stream()
             .sorted(
                 Comparator.comparingLong((Branch it) -> it.lineage().sequence())
@@ -136,7 +150,8 @@ public record Histories(Cluster cluster, Backups backups) {
         List.of());
   }
 
-  private Branch branch(
+  private static Branch branch(
+      String clusterId,
       String claim,
       String id,
       Optional<VolumeRecord> record,
@@ -150,7 +165,7 @@ public record Histories(Cluster cluster, Backups backups) {
     boolean madeHere = stored.stream().anyMatch(it -> !it.key().equals(it.value().id()));
     Lineage lineage =
         record
-            .map(this::lineageOf)
+            .map(it -> VolumeHistory.of(it).lineage().orElse(Lineage.root(clusterId)))
             .or(
                 () ->
                     points.reversed().stream()
@@ -158,7 +173,7 @@ public record Histories(Cluster cluster, Backups backups) {
                             it ->
                                 it.backup().flatMap(backup -> backup.manifest().lineage()).stream())
                         .findFirst())
-            .orElseGet(() -> Lineage.root(madeHere ? backups.clusterId.get() : ""));
+            .orElseGet(() -> Lineage.root(madeHere ? clusterId : ""));
     return new Branch(id, lineage, record, points);
   }
 

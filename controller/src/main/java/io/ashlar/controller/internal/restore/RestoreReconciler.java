@@ -69,7 +69,7 @@ public record RestoreReconciler(
                         || it.checking()
                         || it.promoting()
                         || switchoverSteps.wanted(volume)
-                        || (it.follows() && (it.attempt().failures() > 0 || next(it).isPresent())))
+                        || (it.follows() && (it.attempt().failures() > 0 || next(volume).isPresent())))
             .isPresent();
   }
 
@@ -212,7 +212,7 @@ public record RestoreReconciler(
     if (restore.checking() && volume.format() != FormatState.FORMATTED) {
       return drilled(volume, "");
     }
-    if (isSuperseded(restore)) {
+    if (isSuperseded(volume)) {
       return RestoreChanges.reverted(volume);
     }
     if (!restore.attempt().isDue(cluster.platform().epochMillis())) {
@@ -239,17 +239,18 @@ public record RestoreReconciler(
   }
 
   /** A standby gives up a backup that cannot be applied once it is no longer the one to apply. */
-  private boolean isSuperseded(Restore restore) {
+  private boolean isSuperseded(VolumeRecord volume) {
+    Restore restore = RestoreChanges.of(volume);
     return restore.follows()
         && restore.attempt().stuck()
         && restore.applying().isPresent()
-        && !next(restore)
+        && !next(volume)
             .map(BackupRecord::id)
             .equals(restore.applying().map(Restore.Applying::backup));
   }
 
-  private Optional<BackupRecord> next(Restore standby) {
-    return catalog.following(standby).next();
+  private Optional<BackupRecord> next(VolumeRecord standby) {
+    return catalog.following(standby, RestoreChanges.of(standby)).next();
   }
 
   private VolumeRecord attached(VolumeRecord volume) {
@@ -269,7 +270,7 @@ public record RestoreReconciler(
         return volume;
       }
       targets.requireAvailable(restore.source().target());
-      Optional<String> replaced = catalog.following(restore).sourceReplaced();
+      Optional<String> replaced = catalog.following(volume, restore).sourceReplaced();
       if (replaced.isPresent()) {
         throw new RefusedException(
             Kind.WRONG_STATE, "%s, or promote the older data with --now", replaced.get());
@@ -281,7 +282,7 @@ public record RestoreReconciler(
       return RestoreChanges.with(
           volume, restore.in(Phase.STANDBY).with(Attempt.ended(refusal.get())));
     }
-    Optional<BackupRecord> next = next(restore);
+    Optional<BackupRecord> next = next(volume);
     if (next.isPresent()) {
       return begun(volume, next.get());
     }
@@ -299,7 +300,7 @@ public record RestoreReconciler(
   private VolumeRecord promoted(VolumeRecord volume) {
     VolumeRecord done = RestoreChanges.finished(volume);
     return catalog
-        .following(RestoreChanges.of(volume))
+        .following(volume, RestoreChanges.of(volume))
         .skipped()
         .map(why -> RestoreChanges.with(done, RestoreChanges.of(done).with(Attempt.ended(why))))
         .orElse(done);

@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,14 +21,13 @@ import java.util.stream.Stream;
  * @param target empty if it was deleted
  * @param backups of the source volume in that target
  * @param usable whether a backup and the rest of its group are complete and undamaged
- * @param replacement the newest backup of a volume that has taken over the source's claim
  */
 public record Standby(
     Restore restore,
     Optional<TargetRecord> target,
     List<BackupRecord> backups,
     Predicate<BackupRecord> usable,
-    Supplier<Optional<BackupRecord>> replacement) {
+    Optional<Successor> successor) {
   /** Two missed runs, and one interval for the upload and for applying it. */
   private static final int INTERVALS_ALLOWED = 3;
 
@@ -40,7 +38,16 @@ public record Standby(
 
   /** The newest usable backup, if it is newer than the applied one. */
   public Optional<BackupRecord> next() {
-    return newest(newer().filter(usable));
+    return newest(ofSuccessor().filter(usable)).or(() -> newest(newer().filter(usable)));
+  }
+
+  /** The volume whose backups it is to apply from now on. */
+  public String followed() {
+    return ofSuccessor().findAny().map(BackupRecord::volumeId).orElse(restore.source().volume());
+  }
+
+  private Stream<BackupRecord> ofSuccessor() {
+    return successor.stream().flatMap(it -> it.backups().stream());
   }
 
   private Stream<BackupRecord> newer() {
@@ -54,22 +61,22 @@ public record Standby(
 
   /** Names a damaged backup that is newer than any that the standby holds or can apply. */
   public Optional<String> skipped() {
-    int reachable = next().map(BackupRecord::snapshot).orElse(0);
-    return newest(newer().filter(it -> it.damaged() && it.snapshot() > reachable))
+    String volume = followed();
+    int reachable =
+        next().filter(it -> it.volumeId().equals(volume)).map(BackupRecord::snapshot).orElse(0);
+    return newest(
+            Stream.concat(ofSuccessor(), newer())
+                .filter(it -> it.volumeId().equals(volume))
+                .filter(it -> it.damaged() && it.snapshot() > reachable))
         .map(
             it ->
                 "the newer backup '%s' is damaged: %s"
                     .formatted(it.manifest().name(), it.problem()));
   }
 
-  /** The new volume may be empty or have another key, so the standby does not follow it unasked. */
+  /** Why it does not follow its source's claim to another volume. */
   public Optional<String> sourceReplaced() {
-    return replacement
-        .get()
-        .map(
-            it ->
-                "its source's claim has moved to another volume; create a new standby from backup "
-                    + it.id());
+    return successor.flatMap(Successor::obstacle);
   }
 
   /** It holds no backup, and there is none to apply. */
@@ -91,7 +98,8 @@ public record Standby(
       return Optional.of(restore.attempt().message());
     }
     if (hasNothingToHold()) {
-      return skipped()
+      return sourceReplaced()
+          .or(this::skipped)
           .or(() -> Optional.of("it holds no backup, and the target has no usable one"));
     }
     return sourceReplaced().or(this::skipped);

@@ -271,7 +271,7 @@ public record Switchovers(
         .applied()
         .filter(_ -> restore.applying().isEmpty() && (restore.follows() || restore.demoted()))
         .flatMap(it -> successor(volume, it.backup()))
-        .filter(_ -> restore.demoted() || catalog.following(restore).next().isEmpty())
+        .filter(_ -> restore.demoted() || catalog.following(volume, restore).next().isEmpty())
         .map(it -> restore.holdingAsOf(it).in(restore.demoted() ? Phase.STANDBY : restore.phase()))
         .orElse(restore);
   }
@@ -366,7 +366,7 @@ public record Switchovers(
             it -> {
               Restore restore = following(it);
               return restore.follows()
-                  ? restore.source().volume().equals(backup.volumeId())
+                  ? catalog.following(it, restore).followed().equals(backup.volumeId())
                   : restore.phase() == Phase.DONE
                       && holds(it, backup)
                       && catalog.baselinesOf(backup.id()).stream()
@@ -391,7 +391,7 @@ public record Switchovers(
     BackupRecord last =
         catalog
             .newest(
-                restore.source().volume(),
+                catalog.following(standby, restore).followed(),
                 restore.source().target(),
                 it -> it.phase() == BackupRecord.Phase.READY)
             .filter(BackupRecord::isFinal)

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.internal;
 
+import io.ashlar.controller.state.ContentSource;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.internal.history.Branch;
 import io.ashlar.controller.internal.history.ClaimHistory;
@@ -95,7 +96,7 @@ public final class LineageRecorder {
     Lineage known =
         earlier.isEmpty()
             ? lineage
-            : history.superseding(lineage, earlier).since(cluster.platform().epochMillis());
+            : history.superseding(withOrigin(lineage, volume, earlier), earlier).since(cluster.platform().epochMillis());
     Stream<String> names =
         history.branches().stream()
             .filter(it -> recordsNames && known.knows(it.volume()))
@@ -108,5 +109,33 @@ public final class LineageRecorder {
             .map(it -> it.reread(volume.id(), volume.spec().claim().orElseThrow()).isPresent())
             .orElse(true)
         && cluster.volumes().swap(stored, VolumeHistory.withLineage(volume, next)).isPresent();
+  }
+
+  /**
+   * A clone of an earlier volume continues the claim's data, and so does a volume that was filled
+   * under another claim, as by a migration. Standbys follow only a volume with a predecessor.
+   */
+  private static Lineage withOrigin(Lineage lineage, VolumeRecord volume, List<Branch> earlier) {
+    if (!lineage.predecessor().isEmpty()) {
+      return lineage;
+    }
+    for (Branch it : earlier) {
+      Optional<ContentSource> source =
+          volume.source().filter(from -> from.volume().value().equals(it.volume()));
+      if (source.isPresent()) {
+        int snapshot = source.get().direct() ? 0 : source.get().snapshot();
+        return lineage.from(it.volume(), snapshot, false, lineage.forkedFrom());
+      }
+    }
+    // One that returns to its own claim, as from the trash, is no descendant of the later ones.
+    Branch last = earlier.getLast();
+    boolean moved =
+        VolumeHistory.of(volume)
+            .formerClaim()
+            .filter(it -> !it.claim().equals(Histories.claimOf(volume)))
+            .isPresent();
+    return moved && !last.lineage().knows(volume.id().value())
+        ? lineage.from(last.volume(), 0, false, lineage.forkedFrom())
+        : lineage;
   }
 }

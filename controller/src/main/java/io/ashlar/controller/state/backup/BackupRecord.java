@@ -239,6 +239,11 @@ public record BackupRecord(
                     manifest.volume().namespace() + "/" + manifest.volume().claim()),
             manifest
                 .lineage()
+                .filter(it -> !it.predecessor().isEmpty())
+                .map(it -> VolumeHistory.descendantTerm(it.predecessor()))
+                .orElse(""),
+            manifest
+                .lineage()
                 .filter(Lineage::promoted)
                 .map(it -> VolumeHistory.successorTerm(it.predecessor()))
                 .orElse(""))

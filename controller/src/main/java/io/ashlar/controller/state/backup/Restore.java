@@ -39,7 +39,7 @@ public record Restore(
 
   /**
    * @param id of the first backup, or of the import; for a demotion, the name of its backups
-   * @param volume whose backups a standby follows
+   * @param volume of the applied backup, or else of the first one
    * @param keySecret holds the wrapping key; empty for the cluster key or the key file
    * @param keyInRequest only CreateVolume requests have the wrapping key, so they start the job
    */
@@ -125,6 +125,16 @@ public record Restore(
   public Restore withKeySecret(String next) {
     return new Restore(
         new Source(source.id(), source.target(), source.volume(), next, false),
+        phase,
+        applied,
+        applying,
+        generation,
+        attempt);
+  }
+
+  Restore following(String volume) {
+    return new Restore(
+        new Source(source.id(), source.target(), volume, source.keySecret(), source.keyInRequest()),
         phase,
         applied,
         applying,

@@ -146,6 +146,7 @@ public final class RestoreChanges {
     Manifest.Point point = backup.snapshot();
     Restore next =
         of(volume)
+            .following(backup.volume().id())
             .holding(
                 Optional.of(
                     new Restore.Applied(backup.id(), point.number(), point.createdMillis())));

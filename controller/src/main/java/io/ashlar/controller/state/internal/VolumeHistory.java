@@ -49,6 +49,11 @@ public record VolumeHistory(
     return "successor/" + volume;
   }
 
+  /** The index term of the backups of all volumes that began with a volume's data. */
+  public static String descendantTerm(String volume) {
+    return "descendant/" + volume;
+  }
+
   public static Set<String> claimTerms(VolumeRecord volume) {
     return Stream.concat(
             volume.spec().claim().map(ClaimState::qualifiedName).stream(),

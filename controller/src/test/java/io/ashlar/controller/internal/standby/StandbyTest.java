@@ -55,7 +55,7 @@ final class StandbyTest {
         Optional.of(target),
         backups,
         BackupRecord::good,
-        Optional::empty);
+        Optional.empty());
   }
 
   @ParameterizedTest
