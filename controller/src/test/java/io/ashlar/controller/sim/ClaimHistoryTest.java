@@ -173,6 +173,23 @@ final class ClaimHistoryTest {
   }
 
   @Test
+  void anUnreadableManifestMakesOnlyItsClaimWait() {
+    long token = writeAndBackUp(claim("log"));
+    VolumeId volume = claim("db");
+    var _ = writeAndBackUp(volume);
+    other.awaitBackup(original.content.of(volume).getFirst().id(), BackupRecord::good);
+    other.world.controllers.killAll();
+    var _ = site.write(volume);
+    original.unreadable.add(site.backUp(volume).id());
+    other.world.controllers.startAll();
+
+    assertThatThrownBy(() -> other.provision("db", Map.of()))
+        .hasMessageContainingAll(
+            "unreadable", "restore-point=" + original.content.of(volume).getFirst().id());
+    assertThat(other.read(other.provision("log", Map.of()))).isEqualTo(token);
+  }
+
+  @Test
   void aClaimWithBackupsInAnotherTargetDoesNotStartEmpty() {
     VolumeId volume = claim("db");
     var _ = writeAndBackUp(volume);

@@ -83,7 +83,7 @@ final class CloneFamilyTest {
   }
 
   @Test
-  void aSourceShrinksOnlyAfterItsClones() {
+  void aSourceShrinksAfterItsClonesAndGrowsBeforeThem() {
     List<VolumeId> clones = cloneSevenTimes();
     assertThatThrownBy(() -> setReplicas(image, 0))
         .hasMessageContainingAll("7 linked clones", "140");
@@ -93,6 +93,8 @@ final class CloneFamilyTest {
     setReplicas(image, 0);
     assertShared(clones, 1);
 
+    assertThatThrownBy(() -> setReplicas(clones.getFirst(), 1))
+        .hasMessageContainingAll("more replicas than its source", "20", "replicas=1");
     setReplicas(image, 1);
     clones.forEach(it -> setReplicas(it, 1));
     assertShared(clones, 2);

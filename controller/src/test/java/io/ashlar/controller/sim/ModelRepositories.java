@@ -37,6 +37,9 @@ final class ModelRepositories implements NodeChannels {
     /** Backups whose manifests vanished without a tombstone. */
     final Set<String> vanished = new TreeSet<>();
 
+    /** Backups whose manifests are corrupt. */
+    final Set<String> unreadable = new TreeSet<>();
+
     boolean lost;
 
     Bucket copy() {
@@ -53,6 +56,7 @@ final class ModelRepositories implements NodeChannels {
   private record Route(Bucket bucket, ModelMovers movers) {}
 
   private final ModelSite site;
+  private final Map<Bucket, Integer> urls = new HashMap<>();
   private final Map<String, Route> byUrl = new TreeMap<>();
   private final Map<String, Route> byJob = new HashMap<>();
 
@@ -61,9 +65,10 @@ final class ModelRepositories implements NodeChannels {
     site.world.controllers.channels = this;
   }
 
+  /** Also points an existing target at another bucket. */
   void addTarget(String name, Bucket bucket, boolean readOnly) {
-    String url = "file:///" + name;
-    byUrl.put(url, new Route(bucket, new ModelMovers(site.world, bucket.content)));
+    String url = "file:///" + urls.computeIfAbsent(bucket, _ -> urls.size());
+    byUrl.computeIfAbsent(url, _ -> new Route(bucket, new ModelMovers(site.world, bucket.content)));
     TargetSpec spec = new TargetSpec(url, "", "", "", "", "", false, false, readOnly, false, 60);
     site.call(() -> new Targets(site.backups()).put(name, spec));
   }
@@ -105,6 +110,9 @@ final class ModelRepositories implements NodeChannels {
       case ReadManifestRequest read
           when bucket.vanished.contains(read.getManifest().getBackupId()) ->
           replies.set(0, ManifestText.newBuilder().setLost(true).build());
+      case ReadManifestRequest read
+          when bucket.unreadable.contains(read.getManifest().getBackupId()) ->
+          replies.set(0, ManifestText.newBuilder().setDamage("a manifest is corrupt").build());
       case ListManifestsRequest listing -> {
         bucket.notes.addAll(listing.getAddNotesList());
         replies.replaceAll(it -> withNotes((ManifestRef) it, bucket));

@@ -1,5 +1,7 @@
 package io.ashlar.controller.internal.clone;
 
+import io.ashlar.controller.internal.space.Ledger;
+import java.util.function.Supplier;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
@@ -40,6 +42,13 @@ public final class CloneModes {
   /** Checks a change of an existing volume's parameters. */
   public static void requireChange(Cluster cluster, VolumeRecord volume, VolumeSpec next) {
     requireLevel(cluster, next);
-    Family.of(cluster, volume).requireSharing(next, () -> cluster.space().view().ledger());
+    Supplier<Ledger> ledger = () -> cluster.space().view().ledger();
+    Family.of(cluster, volume).requireSharing(next, ledger);
+    if (SourceLink.isKept(volume) && next.copies() > volume.spec().copies()) {
+      // Not from the cache, because the source may have been changed a moment ago.
+      cluster
+          .volume(volume.source().orElseThrow().volume())
+          .ifPresent(it -> Family.requireSites(it.value(), volume, next, ledger));
+    }
   }
 }

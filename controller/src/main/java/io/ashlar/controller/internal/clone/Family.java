@@ -71,4 +71,24 @@ public record Family(VolumeRecord source, List<VolumeRecord> clones) {
                   * affected.stream().mapToLong(it -> strandedBy(next, it)).sum()));
     }
   }
+
+  /**
+   * Refuses to give a clone replicas that its source lacks. Each would be a full copy, and they
+   * could take the space that the source needs to follow.
+   */
+  public static void requireSites(
+      VolumeRecord source, VolumeRecord clone, VolumeSpec next, Supplier<Ledger> ledger) {
+    int unshared = next.copies() - Math.max(clone.spec().copies(), source.spec().copies());
+    if (unshared > 0 && SourceLink.isWantedBy(next)) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "linked clone '%s' would have more replicas than its source, and copy up to %s. %s",
+          clone.spec().name(),
+          ByteText.of(ledger.get().shared(clone).bytes() * unshared),
+          source.visible()
+              ? "First set replicas=%d on the source, or set clone-mode=full too"
+                  .formatted(next.replicas())
+              : "Its source is deleted, so set clone-mode=full too");
+    }
+  }
 }

@@ -190,11 +190,11 @@ public final class TargetSync {
       }
     }
     marks.mark(name, lost);
-    String warning = "";
+    UnreadableManifests unreadable = new UnreadableManifests();
     for (ManifestRef ref : found.values()) {
       ManifestText text = read(node, request, ref);
       if (!text.getDamage().isEmpty()) {
-        warning = text.getDamage() + "; repair or remove that object";
+        unreadable.add(ref.getVolumeId(), text.getDamage());
       } else if (!text.getJson().isEmpty() && catalog.byId(ref.getBackupId()).isEmpty()) {
         Manifest manifest = Manifest.parse(text.getJson());
         if (!catalog.backups.allows(Feature.LINEAGE)) {
@@ -220,7 +220,7 @@ public final class TargetSync {
               Collectors.groupingBy(ManifestRef::getVolumeId, TreeMap::new, Collectors.toList()))
           .forEach((volume, refs) -> recordListing(name, volume, refs));
     }
-    return new Listing(open, warning);
+    return new Listing(open, unreadable.message());
   }
 
   /** Adds the target to a volume's listed backups, and the volume's notes to the newest of them. */

@@ -130,8 +130,13 @@ record ClaimChoice(
             .orElseThrow(
                 () ->
                     undecided(
-                        "the backups of its last volume are damaged, belong to an incomplete group,"
-                            + " or hold data that a rewind discarded"));
+                        head.newest(LASTING)
+                            .flatMap(RestorePoint::backup)
+                            .filter(BackupRecord::damaged)
+                            .map(ClaimChoice::describeDamage)
+                            .orElse(
+                                "the backups of its last volume are damaged, belong to an"
+                                    + " incomplete group, or hold data that a rewind discarded")));
     Optional<BackupRecord> lastBackup =
         head.newest(it -> it.backup().isPresent()).flatMap(RestorePoint::backup);
     if (point.kind() == RestorePoint.Kind.VOLUME) {
@@ -142,6 +147,10 @@ record ClaimChoice(
       throw undecided("a snapshot has newer data than the last backup of its group");
     }
     // A namespace's plan shows its choice first, and takes the whole group from one instant.
+    Optional<BackupRecord> damaged = damagedAfter(point).filter(_ -> pending);
+    if (damaged.isPresent()) {
+      throw undecided(describeDamage(damaged.get()), this::isUsable);
+    }
     if (pending && readable(head).filter(it -> it.number() > point.number()).isPresent()) {
       throw undecided("its newest backup belongs to an incomplete group", this::isUsable);
     }
@@ -150,6 +159,35 @@ record ClaimChoice(
         .flatMap(it -> atRestoredInstant(head, it))
         .map(RestorePoint::of)
         .orElse(point);
+  }
+
+  /** The backup that would be chosen in place of this point if it were intact. */
+  Optional<BackupRecord> damagedAfter(RestorePoint point) {
+    return history
+        .branch(point.volume())
+        .flatMap(
+            it ->
+                history.at(
+                    it,
+                    ClaimHistory.NOW,
+                    LASTING.and(each -> each.volume().equals(point.volume()))))
+        .filter(it -> it.number() > point.number())
+        .flatMap(RestorePoint::backup)
+        .filter(BackupRecord::damaged);
+  }
+
+  private static String describeDamage(BackupRecord backup) {
+    return "its newest backup, %s, is damaged in target '%s'%s"
+        .formatted(
+            backup.id(),
+            backup.target(),
+            backup.copies().stream()
+                .findFirst()
+                .map(
+                    it ->
+                        " (the label %s=%s tries its copy)"
+                            .formatted(VolumeParameter.RESTORE_FROM.key(), it))
+                .orElse(""));
   }
 
   /** A refusal that lists the choices. */

@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.restore;
 
+import io.ashlar.controller.internal.repository.UnreadableManifests;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.backup.Catalog;
@@ -153,8 +154,15 @@ public record ClaimRestores(
           target.message(),
           VolumeParameter.RESTORE_FROM.key());
     }
+    if (from.point().isEmpty()
+        && chosen
+            .filter(it -> it.kind() != RestorePoint.Kind.TRASH)
+            .filter(it -> UnreadableManifests.mayConcern(target, it.volume()))
+            .isPresent()) {
+      throw choice.undecided(
+          "target '%s' has an unreadable backup, which may be its newest".formatted(name));
+    }
     ClaimHistory history = choice.history();
-
     Lineage lineage =
         history
             .superseding(Lineage.root(history.cluster()), history.branches())

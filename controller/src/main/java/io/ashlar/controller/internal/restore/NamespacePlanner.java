@@ -231,9 +231,13 @@ public record NamespacePlanner(
         point.backup().isPresent() ? Action.BACKUP : Action.TRASH,
         Optional.of(point),
         metadata,
-        metadata.isEmpty() && point.backup().isPresent()
-            ? "the backup has no labels: add those that its operator needs"
-            : "");
+        choice
+            .damagedAfter(point)
+            .map(it -> "the newer backup %s is damaged".formatted(it.id()))
+            .orElse(
+                metadata.isEmpty() && point.backup().isPresent()
+                    ? "the backup has no labels: add those that its operator needs"
+                    : ""));
   }
 
   /** A group that goes on only in other namespaces says nothing about this claim. */

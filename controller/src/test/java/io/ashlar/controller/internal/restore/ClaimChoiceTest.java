@@ -146,7 +146,21 @@ final class ClaimChoiceTest {
 
     assertThatThrownBy(() -> choose("a"))
         .hasMessageContainingAll("incomplete group", older.getFirst().id(), all.get(2).id());
-    assertThat(choose("b")).contains(older.getLast());
+    assertThatThrownBy(() -> choose("b"))
+        .hasMessageContainingAll("damaged", "restore-point=" + older.getLast().id());
+  }
+
+  @Test
+  void aDamagedNewestBackupLeavesTheChoiceToTheUser() {
+    BackupRecord older = backUp(1, 1).getFirst();
+    BackupRecord newest = backUp(2, 1).getFirst();
+    damage(newest);
+
+    assertThatThrownBy(() -> choose("a"))
+        .hasMessageContainingAll(newest.id(), "damaged", "restore-point=" + older.id());
+    assertThat(choice("a", "here").chosen(older.id())).isEqualTo(RestorePoint.of(older));
+    BackupRecord intact = backUp(3, 1).getFirst();
+    assertThat(choose("a")).contains(intact);
   }
 
   @Test
