@@ -2,13 +2,13 @@ package io.ashlar.controller.backup;
 
 import static io.ashlar.model.Invariants.require;
 
-import io.ashlar.controller.internal.standby.Successor;
 import com.google.common.cache.CacheBuilder;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.internal.location.Locations;
 import io.ashlar.controller.internal.repository.SasExpiries;
 import io.ashlar.controller.internal.repository.TargetChanges;
 import io.ashlar.controller.internal.standby.Standby;
+import io.ashlar.controller.internal.standby.Successor;
 import io.ashlar.controller.keys.internal.KeyDependents;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;

@@ -1,11 +1,11 @@
 package io.ashlar.backup.internal;
 
-import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.model.StoredAs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -74,7 +74,9 @@ public record Lineage(
    */
   public boolean tookClaimOf(String volume, Optional<Lineage> its) {
     return supersededUpTo(volume) == EVERYTHING
-        && its.map(it -> (it.cluster.isEmpty() || it.cluster.equals(cluster)) && sequence > it.sequence)
+        && its.map(
+                it ->
+                    (it.cluster.isEmpty() || it.cluster.equals(cluster)) && sequence > it.sequence)
             .orElse(forkedFrom.isEmpty());
   }
 

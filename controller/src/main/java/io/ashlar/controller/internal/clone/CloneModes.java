@@ -1,7 +1,6 @@
 package io.ashlar.controller.internal.clone;
 
 import io.ashlar.controller.internal.space.Ledger;
-import java.util.function.Supplier;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
@@ -9,6 +8,7 @@ import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.internal.Feature;
+import java.util.function.Supplier;
 
 /** Decides whether a new clone is linked. One that cannot be becomes a full clone. */
 public final class CloneModes {

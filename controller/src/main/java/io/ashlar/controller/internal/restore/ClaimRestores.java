@@ -1,6 +1,5 @@
 package io.ashlar.controller.internal.restore;
 
-import io.ashlar.controller.internal.repository.UnreadableManifests;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.backup.Catalog;
@@ -13,6 +12,7 @@ import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.location.Locations;
+import io.ashlar.controller.internal.repository.UnreadableManifests;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.tenancy.DataAccess;

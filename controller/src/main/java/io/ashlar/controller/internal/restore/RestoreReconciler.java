@@ -69,7 +69,8 @@ public record RestoreReconciler(
                         || it.checking()
                         || it.promoting()
                         || switchoverSteps.wanted(volume)
-                        || (it.follows() && (it.attempt().failures() > 0 || next(volume).isPresent())))
+                        || (it.follows()
+                            && (it.attempt().failures() > 0 || next(volume).isPresent())))
             .isPresent();
   }
 

@@ -1,6 +1,5 @@
 package io.ashlar.controller.reconcile.internal;
 
-import io.ashlar.controller.state.ContentSource;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.internal.history.Branch;
 import io.ashlar.controller.internal.history.ClaimHistory;
@@ -9,6 +8,7 @@ import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.VolumeHistory;
@@ -82,7 +82,10 @@ public final class LineageRecorder {
     ClaimHistory history = histories.ofClaim(Histories.claimOf(volume));
     Lineage lineage = histories.lineageOf(volume);
     // Backups that restore-from could not see are for the user to give up.
-    boolean searched = lineage.sequence() > 0 && Forks.restoreTarget(volume).isPresent();
+    boolean searched =
+        lineage.sequence() > 0
+            && Forks.restoreTarget(volume).isPresent()
+            && !hadAnotherClaim(volume);
     List<Branch> earlier =
         history.branches().stream()
             .filter(it -> history.isOwn(it) && it.hasData() && !it.volume().equals(id))
@@ -96,7 +99,9 @@ public final class LineageRecorder {
     Lineage known =
         earlier.isEmpty()
             ? lineage
-            : history.superseding(withOrigin(lineage, volume, earlier), earlier).since(cluster.platform().epochMillis());
+            : history
+                .superseding(withOrigin(lineage, volume, earlier), earlier)
+                .since(cluster.platform().epochMillis());
     Stream<String> names =
         history.branches().stream()
             .filter(it -> recordsNames && known.knows(it.volume()))
@@ -109,6 +114,13 @@ public final class LineageRecorder {
             .map(it -> it.reread(volume.id(), volume.spec().claim().orElseThrow()).isPresent())
             .orElse(true)
         && cluster.volumes().swap(stored, VolumeHistory.withLineage(volume, next)).isPresent();
+  }
+
+  private static boolean hadAnotherClaim(VolumeRecord volume) {
+    return VolumeHistory.of(volume)
+        .formerClaim()
+        .filter(it -> !it.claim().equals(Histories.claimOf(volume)))
+        .isPresent();
   }
 
   /**
@@ -129,12 +141,7 @@ public final class LineageRecorder {
     }
     // One that returns to its own claim, as from the trash, is no descendant of the later ones.
     Branch last = earlier.getLast();
-    boolean moved =
-        VolumeHistory.of(volume)
-            .formerClaim()
-            .filter(it -> !it.claim().equals(Histories.claimOf(volume)))
-            .isPresent();
-    return moved && !last.lineage().knows(volume.id().value())
+    return hadAnotherClaim(volume) && !last.lineage().knows(volume.id().value())
         ? lineage.from(last.volume(), 0, false, lineage.forkedFrom())
         : lineage;
   }
