@@ -108,8 +108,9 @@ final class LifecycleTest extends KubernetesScenario {
     assertThat(
             shell(
                 """
+                set -m # kubectl is a wrapper here, so its whole process group has to end
                 kubectl ashlar ui --no-browser >url 2>ui.log &
-                trap 'kill $!; cat ui.log' EXIT
+                trap 'kill -- -$!; cat ui.log' EXIT
                 until [ -s url ]; do kill -0 $!; sleep 0.2; done
                 url=$(<url)
                 # The plugin listens where kubectl runs.
