@@ -22,6 +22,7 @@ jobs:
       - uses: ./.github/actions/toolchain
       - run: .ci/as-root deploy/dev/verify --all --part ${{ matrix.part }}/${{ strategy.job-total }}
         env:
+          ASHLAR_KUBERNETES_FROM: source
           ASHLAR_SEED: ${{ inputs.seed || format('{0}0000', github.run_number) }}
       - if: always()
         uses: actions/upload-artifact@v4
