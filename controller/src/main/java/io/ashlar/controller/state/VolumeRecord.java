@@ -26,6 +26,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachRules;
 import io.ashlar.model.internal.MultiAttachment;
 import java.util.ArrayList;
@@ -551,6 +552,11 @@ public record VolumeRecord(
 
   public VolumeRecord withRewind(Rewind next) {
     return with(copy -> copy.rewind = Optional.of(next));
+  }
+
+  @Internal
+  public VolumeRecord withoutRewind() {
+    return with(copy -> copy.rewind = Optional.empty());
   }
 
   public VolumeRecord withHistory(VolumeHistory next) {

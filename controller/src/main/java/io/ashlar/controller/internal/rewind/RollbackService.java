@@ -7,6 +7,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.recovery.CatalogPublisher;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.Exclusion;
+import io.ashlar.controller.state.internal.Rewind;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -39,7 +40,11 @@ public record RollbackService(Cluster cluster, VolumeRecords records) {
                     atRevision,
                     now -> {
                       Exclusion.require(now, Exclusion.Request.ROLLBACK);
-                      return change.apply(now);
+                      VolumeRecord next = change.apply(now);
+                      // An ended rewind to the same snapshot would pass for this rollback's owner.
+                      return Rewind.isRollingBack(next) && !Rewind.isRollingBack(now)
+                          ? next.withoutRewind()
+                          : next;
                     }));
   }
 
