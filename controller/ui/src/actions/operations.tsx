@@ -7,6 +7,12 @@ const EFFECTS: Partial<Record<Operation["kind"], string>> = {
   restore: "The unfinished volume is deleted.",
   import: "The unfinished volume is deleted.",
   demote: "The volume becomes usable again, unless its standby has taken over.",
+  verify: "The backup stays, and counts as not checked.",
+  drill: "The drill counts as failed, and the next backup is drilled.",
+  snapshot: "The snapshot is not taken.",
+  clone: "The unused clone is deleted.",
+  move: "The replica stays where it is.",
+  rebuild: "The incomplete replica is deleted, and a new one is built from the start.",
 };
 
 export const isSelfService = ({ kind }: Operation) => kind === "rewind" || kind === "replace";

@@ -223,7 +223,7 @@ final class ControlPlane {
 
   private void reportDependencies() {
     nodesService.onHeartbeat((heartbeat, _) -> observeHeartbeat(heartbeat));
-    status.include(() -> DependencyFindings.of(dependencyProblems()));
+    status.include(() -> DependencyFindings.of(dependencyProblems(), stats::disksOf));
     integrations.keyCopies().ifPresent(it -> status.include(() -> KeyFindings.of(it.atRisk())));
     metrics.showDependencies(this::dependencyProblems);
   }

@@ -19,6 +19,7 @@ import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.BackupRecord.Phase;
 import io.ashlar.controller.state.backup.BackupRecord.Verification;
 import io.ashlar.controller.state.internal.Exclusion;
+import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.internal.Internal;
@@ -325,6 +326,31 @@ public record Backups(BackupContext context) {
                   ? now
                   : now.with(Verification.RUNNING).withProgress(0, 0);
             });
+  }
+
+  /** The backup then counts as not checked, and a drill that verifies it fails. */
+  @Internal
+  public void cancelVerification(String id) {
+    Versioned<BackupRecord> stored = context.catalog().byId(id).orElseThrow(() -> gone(id));
+    BackupRecord backup = stored.value();
+    if (backup.verification() != Verification.RUNNING) {
+      throw new RefusedException(
+          Kind.WRONG_STATE, "the verification of backup '%s' has ended", backup.manifest().name());
+    }
+    BackupRecord cancelled = backup.with(Verification.FAILED).with(Attempt.ended(Rewind.CANCELLED));
+    if (context.catalog().backups.swap(stored, cancelled).isEmpty()) {
+      throw new RefusedException(Kind.IN_PROGRESS, "the verification has advanced. Retry.");
+    }
+    var _ = context.movers().cancel(backup.attempt()); // a job that stays only reads
+  }
+
+  /** It counts as failed, so the next backup is drilled. Its scratch volume is then deleted. */
+  @Internal
+  public void cancelDrill(String id) {
+    context.wiring().drills().end(id, Rewind.CANCELLED);
+    if (context.catalog().byId(id).filter(it -> it.value().drilling()).isPresent()) {
+      throw new RefusedException(Kind.IN_PROGRESS, "the drill has advanced. Retry.");
+    }
   }
 
   @Internal

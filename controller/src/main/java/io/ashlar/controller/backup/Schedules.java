@@ -82,6 +82,33 @@ public record Schedules(BackupContext context) {
         .orElseGet(() -> get(name));
   }
 
+  /**
+   * Makes the last run due again if it had a problem. A run is idempotent, so it takes only the
+   * snapshots and backups that are missing.
+   */
+  @Internal
+  public Versioned<ScheduleRecord> retry(String name) {
+    return records()
+        .update(
+            get(name).key(),
+            now -> {
+              if (now.message().isEmpty()
+                  || now.dueMillis().filter(it -> it <= context.epochMillis()).isPresent()) {
+                return now;
+              }
+              return now.lastDueMillis()
+                  .map(it -> now.countingFrom(it - 1))
+                  .orElseThrow(
+                      () ->
+                          new RefusedException(
+                              Kind.WRONG_STATE,
+                              "schedule '%s' is suspended or invalid, or has not run: correct it"
+                                  + " with 'ashlar schedule update'",
+                              name));
+            })
+        .orElseGet(() -> get(name));
+  }
+
   /** The points of a history, oldest first, with what holds them. From the caches. */
   public List<HeldPoint> holds(ClaimHistory history) {
     return context.wiring().pointHolds().of(history);

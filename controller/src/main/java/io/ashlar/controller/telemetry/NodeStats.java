@@ -1,5 +1,6 @@
 package io.ashlar.controller.telemetry;
 
+import io.ashlar.control.v1.Disk;
 import io.ashlar.control.v1.NodeStatsGrpc;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.NodeStatsRequest;
@@ -15,6 +16,7 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,6 +43,12 @@ public final class NodeStats {
   /** Omits nodes that are unreachable, slow, or run the first release. */
   public Map<NodeId, NodeStatsReply> of(List<NodeId> nodes) {
     return samples.get(nodes);
+  }
+
+  /** Empty if the node does not respond. */
+  @Internal
+  public List<Disk> disksOf(NodeId node) {
+    return of(List.of(node)).getOrDefault(node, NodeStatsReply.getDefaultInstance()).getDisksList();
   }
 
   /** Of the first in-sync replica whose node responded. */

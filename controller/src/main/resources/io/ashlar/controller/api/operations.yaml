@@ -27,9 +27,9 @@ paths:
       - {name: operation, in: path, required: true, description: Its id., schema: {type: string}}
     post:
       operationId: cancelOperation
-      summary: Cancels an operation that is cancellable. An unfinished backup, restore or import is deleted.
+      summary: Cancels an operation that is cancellable. An unfinished backup, restore, import, snapshot or clone is deleted.
       parameters:
-        - {name: force, in: query, description: "Stops a rollback that cannot be reversed, which can leave a mix of old and new blocks.", schema: {type: boolean}}
+        - {name: force, in: query, description: "Stops a rollback that cannot be reversed, which can leave a mix of old and new blocks, or deletes a standby that has data.", schema: {type: boolean}}
       responses:
         "204": {description: The cancellation is recorded.}
         default: {$ref: "#/components/responses/Problem"}

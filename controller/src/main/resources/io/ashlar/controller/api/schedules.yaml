@@ -58,6 +58,17 @@ paths:
           description: Success.
           content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /schedules/{name}/retry:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: retrySchedule
+      summary: Repeats the last run if it had a problem, for the snapshots and backups that it missed.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /drills:
     get:
       operationId: listDrills

@@ -119,6 +119,15 @@ public record Operation(
         && Set.of("rolling-back", "pending").contains(status.phase);
   }
 
+  /** What a forced cancellation gives up; empty if force makes no difference. */
+  public Optional<String> forcedLoss() {
+    if (rollsBack()) {
+      return Optional.of("Stopping it where it is can leave a mix of old and new blocks.");
+    }
+    return Optional.of("The standby is deleted, with the data that it has applied.")
+        .filter(_ -> status.phase.equals("standby") && !status.cancellable);
+  }
+
   Operation with(Status next) {
     return new Operation(kind, key, volumes, detail, startedMillis, next, undo);
   }

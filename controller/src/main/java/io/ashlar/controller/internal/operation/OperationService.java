@@ -7,55 +7,33 @@ import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.internal.health.Availability;
 import io.ashlar.controller.internal.operation.Operation.Kind;
 import io.ashlar.controller.internal.operation.Operation.Status;
-import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Deadline;
-import io.ashlar.controller.internal.restore.ReplaceService;
-import io.ashlar.controller.internal.rewind.RewindService;
-import io.ashlar.controller.internal.rewind.RollbackService;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.volume.VolumeLookup;
-import io.ashlar.controller.internal.volume.VolumeService;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
-import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.Replacement;
-import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Lists and cancels operations during one request. */
 public record OperationService(
-    Cluster cluster,
-    VolumeLookup lookup,
-    Optional<ClaimObjects> claims,
-    VolumeService volumes,
-    RollbackService rollbacks,
-    RewindService rewinds,
-    ReplaceService replacements,
-    Optional<Backups> backups,
-    Optional<Restores> restores) {
+    Services services, VolumeLookup lookup, Optional<BackupContext> backups) {
   public static OperationService of(
       Services services, VolumeLookup lookup, Optional<BackupContext> backups) {
-    return new OperationService(
-        services.cluster(),
-        lookup,
-        services.claimObjects(),
-        services.volumes(),
-        services.rollbacks(),
-        services.rewinds(),
-        services.replacements(),
-        backups.map(Backups::new),
-        backups.map(Restores::new));
+    return new OperationService(services, lookup, backups);
+  }
+
+  private Cluster cluster() {
+    return services.cluster();
   }
 
   /** What the caller may see. */
@@ -68,7 +46,7 @@ public record OperationService(
   public Stream<Operation> all(Visibility visible) {
     return Stream.concat(
         stored(visible),
-        claims.stream()
+        services.claimObjects().stream()
             .flatMap(it -> it.migrations().stream())
             .filter(it -> visible.namespace.test(it.claim().split("/", 2)[0]))
             .map(RecordedOperations::ofMigration));
@@ -77,20 +55,22 @@ public record OperationService(
   /** Those that the controller carries out. From the caches. */
   Stream<Operation> stored(Visibility visible) {
     return Stream.concat(
-        cluster.volumes().cached().values().stream()
+        cluster().volumes().cached().values().stream()
             .filter(it -> sees(visible, it))
             .flatMap(recorded(visible)::of),
         backups.stream()
-            .flatMap(it -> it.list().stream())
+            .flatMap(it -> new Backups(it).list().stream())
             .filter(visible.backup)
             .flatMap(RecordedOperations::ofBackup));
   }
 
   private RecordedOperations recorded(Visibility visible) {
     return new RecordedOperations(
-        id -> cluster.cachedVolume(id.value()).filter(visible.volume),
+        id -> cluster().cachedVolume(id.value()).filter(visible.volume),
         lookup::displayName,
-        cluster.volumes().allows(Feature.OPERATION_REVERSAL));
+        it -> it.spec().claim().isPresent() || lookup.claim(it).isPresent(),
+        it -> Cancellation.canRestartRebuild(cluster(), it),
+        cluster().volumes().allows(Feature.OPERATION_REVERSAL));
   }
 
   /** The first of its volumes that cannot serve it, with the reason. */
@@ -98,13 +78,13 @@ public record OperationService(
     return operation.volumes().stream()
         .flatMap(
             subject ->
-                cluster
+                cluster()
                     .cachedVolume(subject.id())
                     .filter(VolumeRecord::visible)
                     .flatMap(
                         it ->
-                            cluster.isSure(it)
-                                ? Availability.blockingReason(it, cluster.health().of(it))
+                            cluster().isSure(it)
+                                ? Availability.blockingReason(it, cluster().health().of(it))
                                 : Optional.of("has an unverified record"))
                     .map(it -> "volume %s, which %s".formatted(subject.name(), it))
                     .stream())
@@ -138,7 +118,7 @@ public record OperationService(
   public Operation observed(Operation operation) {
     Status status = operation.status();
     List<VolumeRecord> records =
-        operation.volumes().stream().flatMap(it -> cluster.cachedVolume(it.id()).stream()).toList();
+        operation.volumes().stream().flatMap(it -> cluster().cachedVolume(it.id()).stream()).toList();
     if (!operation.isRunning() || records.isEmpty()) {
       return operation;
     }
@@ -155,7 +135,7 @@ public record OperationService(
                   records
                       .getFirst()
                       .replacement()
-                      .flatMap(it -> cluster.cachedVolume(it.incoming().value()))
+                      .flatMap(it -> cluster().cachedVolume(it.incoming().value()))
                       .stream()
                       .toList());
           case MOVE ->
@@ -176,7 +156,7 @@ public record OperationService(
 
   private String stopping(List<VolumeRecord> records) {
     return records.stream()
-        .flatMap(volume -> claims.stream().flatMap(it -> it.usersOf(volume).running().stream()))
+        .flatMap(volume -> services.claimObjects().stream().flatMap(it -> it.usersOf(volume).running().stream()))
         .findFirst()
         .map(it -> "pod " + it + " to stop")
         .orElse("the volume to detach");
@@ -184,7 +164,7 @@ public record OperationService(
 
   private Status withJobs(Status status, List<VolumeRecord> records) {
     List<JobStatus> jobs =
-        restores.stream().flatMap(it -> records.stream().map(it::progress)).toList();
+        backups.map(Restores::new).stream().flatMap(it -> records.stream().map(it::progress)).toList();
     return status.at(
         jobs.stream().mapToLong(JobStatus::getDoneBytes).sum(),
         jobs.stream().mapToLong(JobStatus::getTotalBytes).sum());
@@ -196,11 +176,11 @@ public record OperationService(
             .membership()
             .coordinator()
             .map(CoordinatorRef::node)
-            .filter(cluster.nodes()::isReachable);
+            .filter(cluster().nodes()::isReachable);
     try {
       return node.isEmpty()
           ? status
-          : cluster.agents().resyncs(node.get(), volume.id()).stream()
+          : cluster().agents().resyncs(node.get(), volume.id()).stream()
               .filter(it -> replicas.contains(it.replica()))
               .findFirst()
               .map(it -> status.at(it.doneBytes(), it.doneBytes() + it.leftBytes()))
@@ -211,86 +191,11 @@ public record OperationService(
   }
 
   /**
-   * Returns once the cancellation is recorded. Each kind checks again in its compare-and-set.
+   * Returns once the cancellation is recorded.
    *
-   * @param force stop a rollback that cannot be reversed, and accept a mix of old and new blocks
+   * @param force accept what {@link Operation#forcedLoss} describes
    */
   public void cancel(Operation operation, boolean force, Deadline deadline) {
-    if (operation.status().state() == Operation.State.CANCELLED) {
-      return;
-    }
-    if (!operation.status().cancellable() && !(force && operation.rollsBack())) {
-      throw new RefusedException(
-          RefusedException.Kind.WRONG_STATE,
-          "operation %s %s%s",
-          operation.id(),
-          operation.isRunning()
-              ? "cannot be cancelled in the phase " + operation.status().phase()
-              : "has ended",
-          alternative(operation).map(it -> ": " + it).orElse(""));
-    }
-    if (operation.kind() == Kind.BACKUP) {
-      backups.orElseThrow().cancel(backups.orElseThrow().get(operation.key()));
-      return;
-    }
-    Versioned<VolumeRecord> stored = lookup.require(operation.volumes().getFirst().id());
-    VolumeRecord volume = stored.value();
-    switch (operation.kind()) {
-      case REWIND -> rewinds.cancel(volume, force);
-      case ROLLBACK -> rollbacks.cancel(volume.id().value(), force, OptionalLong.empty());
-      case REPLACE -> replacements.cancel(volume);
-      case DEMOTE -> {
-        var _ = restores.orElseThrow().cancelDemotion(volume);
-      }
-      case RESTORE, IMPORT -> discard(stored, deadline);
-      default -> throw new IllegalStateException(operation.kind() + " is never cancellable");
-    }
-  }
-
-  private static Optional<String> alternative(Operation operation) {
-    Optional<String> undo = operation.undo().map(it -> "undo it with 'ashlar " + it + "'");
-    if (!operation.isRunning()) {
-      return undo;
-    }
-    if (operation.rollsBack()) {
-      return Optional.of(
-          "add --force to stop it where it is, which can leave a mix of old and new blocks"
-              + undo.map(it -> ", or " + it).orElse(""));
-    }
-    return switch (operation.kind()) {
-      case SNAPSHOT -> Optional.of("delete the snapshot instead");
-      case CLONE -> Optional.of("the clone is usable meanwhile; delete it to stop the copy");
-      case MOVE, REBUILD ->
-          Optional.of("drain its target node to have the replica placed elsewhere");
-      case RESIZE -> Optional.of("it ends when its replicas return or are replaced");
-      default -> undo;
-    };
-  }
-
-  /** At this revision only: once it is complete, an application may write to it. */
-  private void discard(Versioned<VolumeRecord> stored, Deadline deadline) {
-    VolumeRecord volume = stored.value();
-    if (RestoreChanges.active(volume).isEmpty()) {
-      throw new RefusedException(
-          RefusedException.Kind.WRONG_STATE, "volume %s is complete", volume.spec().name());
-    }
-    if (lookup.claim(volume).isPresent() || volume.spec().claim().isPresent()) {
-      throw new RefusedException(
-          RefusedException.Kind.WRONG_STATE,
-          "a claim waits for volume %s: delete the claim instead",
-          lookup.displayName(volume));
-    }
-    try {
-      volumes.delete(volume.id().value(), OptionalLong.of(stored.revision()), deadline);
-    } catch (RefusedException refused) {
-      if (refused.kind() == RefusedException.Kind.STALE) {
-        throw new RefusedException(
-            RefusedException.Kind.IN_PROGRESS, "the restore has advanced meanwhile. Retry.");
-      }
-      // The deletion is recorded, so a retry would find no operation.
-      if (cluster.volume(volume.id()).filter(it -> !it.value().deleted()).isPresent()) {
-        throw refused;
-      }
-    }
+    new Cancellation(services, lookup, backups, operation, force, deadline).run();
   }
 }

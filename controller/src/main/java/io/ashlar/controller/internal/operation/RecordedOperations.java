@@ -26,8 +26,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,11 +35,15 @@ import java.util.stream.Stream;
  * Reads operations off the records that drive them. Pure.
  *
  * @param records finds the other volumes of an operation
+ * @param claimed whether a claim has the volume, which a cancellation then must not delete
+ * @param restartable whether the volume's incomplete replicas can be deleted
  * @param reversible whether the feature level lets a committed operation be reversed
  */
 record RecordedOperations(
     Function<VolumeId, Optional<VolumeRecord>> records,
     Function<VolumeRecord, String> names,
+    Predicate<VolumeRecord> claimed,
+    Predicate<VolumeRecord> restartable,
     boolean reversible) {
   /** An operation on several volumes comes from one of them. */
   Stream<Operation> of(VolumeRecord volume) {
@@ -72,7 +76,7 @@ record RecordedOperations(
                                 Kind.SNAPSHOT,
                                 it.name(),
                                 it.name(),
-                                Status.running("taking", "", false))),
+                                Status.running("taking", "", !it.name().startsWith(BackupRecord.SNAPSHOT_PREFIX)))),
                 volume
                     .source()
                     .filter(_ -> SourceLink.blocksSnapshots(volume))
@@ -83,7 +87,7 @@ record RecordedOperations(
                                 Kind.CLONE,
                                 "",
                                 "",
-                                Status.running("reading-source", "", false))),
+                                Status.running("reading-source", "", isDiscardable(volume)))),
                 volume.operations().expanding().map(it -> resize(volume, it)),
                 volume
                     .operations()
@@ -99,7 +103,7 @@ record RecordedOperations(
                                     .member(it.to())
                                     .map(to -> "to node " + to.node())
                                     .orElse(""),
-                                Status.running("copying", "", false))))
+                                Status.running("copying", "", true))))
             .flatMap(Optional::stream));
   }
 
@@ -112,6 +116,11 @@ record RecordedOperations(
         Optional.empty(),
         status,
         Optional.empty());
+  }
+
+  private boolean isDiscardable(VolumeRecord clone) {
+    return Cancellation.isRepeatable(clone, it -> records.apply(it.volume()))
+        && !claimed.test(clone);
   }
 
   private Subject subject(VolumeRecord volume) {
@@ -142,7 +151,7 @@ record RecordedOperations(
                 Kind.REBUILD,
                 "",
                 "on " + HealthReport.names(nodes),
-                Status.running("copying", "", false)));
+                Status.running("copying", "", restartable.test(volume))));
   }
 
   private Operation resize(VolumeRecord volume, Operations.Expanding expanding) {
@@ -294,12 +303,11 @@ record RecordedOperations(
     String problem = RestoreChanges.problem(volume);
     boolean cancellable =
         !RestoreChanges.isStale(volume)
-            && Set.of(
-                    Restore.Phase.RESTORING,
-                    Restore.Phase.IMPORTING,
-                    Restore.Phase.DEMOTING,
-                    Restore.Phase.DEMOTED)
-                .contains(phase);
+            && switch (phase) {
+              case DEMOTING, DEMOTED, DRILL, PROMOTING -> true;
+              case RESTORING, IMPORTING, STANDBY -> holdsNothing(restore) && (RestoreChanges.hasFailed(volume) || !claimed.test(volume));
+              case TAKING_OVER, RESUMING, DONE -> false;
+            };
     Status status =
         RestoreChanges.hasFailed(volume)
             ? new Status(Operation.State.FAILED, "", problem, cancellable, 0, 0)
@@ -309,7 +317,7 @@ record RecordedOperations(
                   Status.running(
                       text(phase), problem.isEmpty() ? "a promotion" : problem, cancellable);
               case DRILL ->
-                  Status.running(restore.checking() ? "checking" : "restoring", problem, false);
+                  Status.running(restore.checking() ? "checking" : "restoring", problem, cancellable);
               default -> Status.running(text(phase), problem, cancellable);
             };
     return on(
@@ -320,13 +328,22 @@ record RecordedOperations(
         status);
   }
 
+  /** Whether the restore would leave no usable data behind if it ended now. */
+  static boolean holdsNothing(Restore restore) {
+    return switch (restore.phase()) {
+      case RESTORING, IMPORTING -> true;
+      case STANDBY -> restore.applied().isEmpty() && !restore.wasPrimary();
+      default -> false;
+    };
+  }
+
   static Stream<Operation> ofBackup(BackupRecord backup) {
     String problem = backup.attempt().message();
     Status made =
         switch (backup.phase()) {
-          case PENDING -> Status.running("snapshotting", problem, !backup.isFinal());
+          case PENDING -> Status.running("snapshotting", problem, true);
           case RUNNING ->
-              Status.running("uploading", problem, !backup.isFinal())
+              Status.running("uploading", problem, true)
                   .at(backup.doneBytes(), backup.totalBytes());
           case READY -> Status.ended("");
           case FAILED -> Status.ended(problem.isEmpty() ? "the backup failed" : problem);
@@ -337,11 +354,15 @@ record RecordedOperations(
           case NONE -> Optional.empty();
           case RUNNING ->
               Optional.of(
-                  Status.running("reading", problem, false)
+                  Status.running("reading", problem, true)
                       .at(backup.doneBytes(), backup.totalBytes()));
           case PASSED -> Optional.of(Status.ended(""));
           case DAMAGED, FAILED ->
-              Optional.of(Status.ended("the backup did not pass: " + backup.problem()));
+              Optional.of(
+                  Status.ended(
+                      problem.equals(Rewind.CANCELLED)
+                          ? problem
+                          : "the backup did not pass: " + backup.problem()));
         };
     String claim = Histories.claimOf(backup);
     List<Subject> volume =

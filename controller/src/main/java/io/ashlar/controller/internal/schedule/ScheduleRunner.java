@@ -38,6 +38,8 @@ import java.util.stream.Collectors;
  */
 public final class ScheduleRunner {
 
+  private static final String NO_VOLUME = "it selects no volume";
+  private static final String UNKNOWN_VOLUME = "no such volume: ";
   private static final Duration RETRY_WINDOW = Duration.ofMinutes(5);
 
   /** Retention is applied at every run, and this often in between. */
@@ -74,6 +76,11 @@ public final class ScheduleRunner {
     this.schedules = schedules;
     this.runs = runs;
     this.lanes = lanes;
+  }
+
+  /** Whether its last run missed volumes that it names, or found none. */
+  public static boolean lacksVolumes(ScheduleRecord schedule) {
+    return schedule.message().equals(NO_VOLUME) || schedule.message().startsWith(UNKNOWN_VOLUME);
   }
 
   public Step step(String name) {
@@ -130,7 +137,7 @@ public final class ScheduleRunner {
     ScheduleSpec spec = schedule.spec();
     List<VolumeRecord> matching = schedules.matching(spec);
     if (matching.isEmpty()) {
-      return schedule.ran(now).withMessage("it selects no volume");
+      return schedule.ran(now).withMessage(NO_VOLUME);
     }
     List<VolumeRecord> volumes = Schedules.takeable(matching);
     if (volumes.isEmpty()
@@ -138,7 +145,7 @@ public final class ScheduleRunner {
       return schedule.ran(now).withMessage("");
     }
     List<String> problems = new ArrayList<>();
-    Schedules.unknown(spec, matching).forEach(it -> problems.add("no such volume: " + it));
+    Schedules.unknown(spec, matching).forEach(it -> problems.add(UNKNOWN_VOLUME + it));
     OpenRun run =
         open.compute(
             name,

@@ -10,12 +10,19 @@ import java.util.stream.Stream;
 public record Action(Verb verb, List<String> arguments, String warning) {
   /** The cluster simulator's administrator carries out each of these. */
   public enum Verb {
+    BACKUP_CREATE,
+    BACKUP_DELETE,
+    BACKUP_VERIFY,
     CLUSTER_RECOVER,
     DISK_ADD,
+    DISK_DRAIN,
+    DISK_REMOVE,
     NODE_DELETE,
     NODE_DRAIN,
     NODE_UNCORDON,
     OPERATION_CANCEL,
+    SCHEDULE_DELETE,
+    SCHEDULE_RETRY,
     TRASH_PURGE,
     VOLUME_ACKNOWLEDGE_LOSS,
     VOLUME_DELETE,

@@ -33,6 +33,7 @@ final class BackupFindings {
     }
     List<BackupRecord> backups = new Backups(context).list();
     List<DrillState> drills = new Schedules(context).drills();
+    BackupRemedies remedies = new BackupRemedies(context.catalog(), volumes);
     return Stream.of(
             unavailable(new Targets(context)),
             expiring(new Targets(context)),
@@ -41,7 +42,8 @@ final class BackupFindings {
                 it -> !it.value().message().isEmpty(),
                 FindingCode.SCHEDULE_FAILED,
                 "Schedules whose last run had a problem",
-                "ashlar schedule list"),
+                "ashlar schedule list",
+ remedies::of),
             count(
                 backups,
                 it ->
@@ -49,8 +51,8 @@ final class BackupFindings {
                         && (it.phase() == BackupRecord.Phase.FAILED || it.attempt().stuck()),
                 FindingCode.BACKUP_FAILED,
                 "Failed backups",
-                "ashlar backup list"),
-            damaged(backups),
+                "ashlar backup list", remedies::of),
+            damaged(backups, remedies),
             drills(
                 drills,
                 DrillState::failure,
@@ -72,13 +74,13 @@ final class BackupFindings {
                 it -> it.visible() && RestoreChanges.hasFailed(it) && !RestoreChanges.isScratch(it),
                 FindingCode.RESTORE_FAILED,
                 "Failed restores",
-                "ashlar backup restores"),
+                "ashlar backup restores", _ -> List.of()),
             count(
                 volumes,
                 it -> it.visible() && isStalled(it),
                 FindingCode.RESTORE_STALLED,
                 "Restores that keep being interrupted",
-                "ashlar backup restores"),
+                "ashlar backup restores", _ -> List.of()),
             standbys(
                 context,
                 volumes,
@@ -144,7 +146,7 @@ final class BackupFindings {
   }
 
   /** Has the code that 0.2.0 gave damaged backups. */
-  private static Optional<Finding> damaged(List<BackupRecord> backups) {
+  private static Optional<Finding> damaged(List<BackupRecord> backups, BackupRemedies remedies) {
     List<BackupRecord> damaged = backups.stream().filter(BackupRecord::damaged).toList();
     return damaged.stream()
         .max(Comparator.comparingLong(BackupRecord::createdMillis))
@@ -162,7 +164,7 @@ final class BackupFindings {
                     "Find out what changes objects in the target, such as a lifecycle rule. Make"
                         + " sure that each volume has a newer backup and delete the damaged ones,"
                         + " or put the objects back and run 'ashlar backup verify'.",
-                    "ashlar backup list"));
+                    "ashlar backup list").offering(remedies.of(newest)));
   }
 
   private static boolean isStalled(VolumeRecord volume) {
@@ -264,17 +266,29 @@ final class BackupFindings {
                     found.size()));
   }
 
+  /** With the actions for the first of them that has any. */
   private static <T> Optional<Finding> count(
-      List<T> all, Predicate<T> bad, FindingCode code, String what, String command) {
-    return Optional.of(all.stream().filter(bad).count())
-        .filter(count -> count > 0)
+      List<T> all,
+      Predicate<T> bad,
+      FindingCode code,
+      String what,
+      String command,
+      Function<T, List<Action>> actions) {
+    return Optional.of(all.stream().filter(bad).toList())
+        .filter(found -> !found.isEmpty())
         .map(
-            count ->
+            found ->
                 new Finding(
-                    Finding.Severity.WARNING,
-                    code,
-                    what + ": " + count + ".",
-                    "The message of each gives the cause.",
-                    command));
+                        Finding.Severity.WARNING,
+                        code,
+                        what + ": " + found.size() + ".",
+                        "The message of each gives the cause.",
+                        command)
+                    .offering(
+                        found.stream()
+                            .map(actions)
+                            .filter(it -> !it.isEmpty())
+                            .findFirst()
+                            .orElse(List.of())));
   }
 }

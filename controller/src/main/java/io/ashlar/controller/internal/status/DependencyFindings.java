@@ -1,17 +1,21 @@
 package io.ashlar.controller.internal.status;
 
+import io.ashlar.control.v1.Disk;
 import io.ashlar.controller.internal.health.ReportedDependencies;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.internal.progress.Dependencies;
 import io.ashlar.internal.progress.DependencyProblem;
 import io.ashlar.internal.progress.DependencyProblem.Condition;
 import io.ashlar.internal.progress.DependencyProblem.Kind;
+import io.ashlar.model.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Dependencies that are slow, hang or fail. No remedy here removes anything. Pure. */
+/** Dependencies that are slow, hang or fail. No remedy here gives up data. Pure. */
 public final class DependencyFindings {
   private DependencyFindings() {}
 
@@ -101,13 +105,38 @@ public final class DependencyFindings {
     return all;
   }
 
-  public static List<Finding> of(List<Observed> all) {
+  /**
+   * @param disks asked only about a node with a disk that may fail soon
+   */
+  public static List<Finding> of(List<Observed> all, Function<NodeId, List<Disk>> disks) {
     return all.stream()
         .collect(Collectors.groupingBy(Observed::subject, LinkedHashMap::new, Collectors.toList()))
         .values()
         .stream()
-        .map(DependencyFindings::finding)
+        .map(it -> finding(it).offering(actions(it.getFirst(), disks)))
         .toList();
+  }
+
+  private static List<Action> actions(Observed observed, Function<NodeId, List<Disk>> disks) {
+    if (observed.code() != FindingCode.DISK_FAILING) {
+      return List.of();
+    }
+    NodeId node = new NodeId(observed.node());
+    return disks.apply(node).stream()
+        .filter(it -> it.getPath().equals(observed.problem().name()))
+        .flatMap(it -> replacement(node, it))
+        .toList();
+  }
+
+  private static Stream<Action> replacement(NodeId node, Disk disk) {
+    return switch (disk.getState()) {
+      case IN_USE ->
+          Stream.of(
+              Findings.addDiskLike(node, disk),
+              Action.Verb.DISK_DRAIN.with("--node", node, disk.getDiskId()));
+      case DRAINED -> Stream.of(Action.Verb.DISK_REMOVE.with("--node", node, disk.getDiskId()));
+      default -> Stream.empty();
+    };
   }
 
   private static Finding finding(List<Observed> same) {

@@ -42,7 +42,8 @@ final class FillingFindings {
                         .formatted(it.getPath(), node, percent(it)),
                     "Shards move to the pool's other disks if they fit there, unless --balance-rate"
                         + " is 0. Otherwise grow this disk, or add a larger one.",
-                    "ashlar disk list --node " + node))
+                    "ashlar disk list --node " + node)
+.offering(Findings.addDiskLike(node, it)))
         .toList();
   }
 

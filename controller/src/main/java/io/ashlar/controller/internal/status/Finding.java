@@ -58,6 +58,10 @@ public record Finding(
   }
 
   Finding offering(Action action) {
+    return offering(List.of(action));
+  }
+
+  Finding offering(List<Action> more) {
     return new Finding(
         severity,
         kind,
@@ -66,7 +70,7 @@ public record Finding(
         command,
         volumes,
         volumeCount,
-        Stream.concat(actions.stream(), Stream.of(action)).toList());
+        Stream.concat(actions.stream(), more.stream()).toList());
   }
 
   @JsonProperty

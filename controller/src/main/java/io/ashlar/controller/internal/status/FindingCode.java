@@ -300,7 +300,7 @@ public enum FindingCode {
       "rewind.md#roll-a-volume-back"),
   SCHEDULE_FAILED(
       "A schedule's last run had a problem.",
-      "Fix the cause that `ashlar schedule list` gives.",
+      "Fix the cause that `ashlar schedule list` gives, and run `ashlar schedule retry`.",
       "troubleshooting.md#backups-are-overdue"),
   SPLIT_BRAIN(
       "A volume and its promoted standby in another cluster both take writes.",

@@ -115,7 +115,8 @@ final class Findings {
               FindingCode.POOL_FAILED,
               "Node %s has no working disk%s.".formatted(node, DiskClass.qualifier(pool.name())),
               "Add a working disk, or repair the failed one and restart the node daemon.",
-              "ashlar disk list --node " + node));
+              "ashlar disk list --node " + node)
+          .offering(addDisk(new PoolId(node, pool.name()))));
     }
     long percent = 100 * (pool.totalBytes() - pool.freeBytes()) / Math.max(1, pool.totalBytes());
     return !PoolUsage.FILLING.isReached(pool, 0)
@@ -169,7 +170,17 @@ final class Findings {
             .formatted(disk.getDiskId(), node, disk.getDetail()),
         "Reattach it under any name and restart the node daemon. It may hold the only copy of a"
             + " volume. If it is lost for good:",
-        "ashlar disk remove --node %s %s".formatted(node, disk.getDiskId()));
+        removeDisk(node, disk));
+  }
+
+  static Action addDiskLike(NodeId node, Disk disk) {
+    return addDisk(new PoolId(node, DiskClass.orDefault(disk.getPool())));
+  }
+
+  private static Action removeDisk(NodeId node, Disk disk) {
+    return Action.Verb.DISK_REMOVE
+        .with("--node", node, disk.getDiskId())
+        .warning("Only if the disk is lost for good: its data cannot return after the removal.");
   }
 
   static Optional<Finding> ofDisk(NodeId node, Disk disk) {
@@ -184,7 +195,8 @@ final class Findings {
                   "Check the node's kernel log. If the cause can be repaired, such as a cable, the"
                       + " disk and its data return at the node daemon's next start. Otherwise add a"
                       + " replacement, then remove the failed disk.",
-                  "ashlar disk list --node " + node));
+                  "ashlar disk list --node " + node)
+              .offering(List.of(addDiskLike(node, disk), removeDisk(node, disk))));
       case LEFT_OUT ->
           Optional.of(
               !disk.getDiskId().isEmpty()

@@ -66,10 +66,9 @@ final class OperationFindings {
     if (operation.status().cancellable()) {
       return Optional.of(Action.Verb.OPERATION_CANCEL.with(operation.id()));
     }
-    return Optional.of(
-            Action.Verb.OPERATION_CANCEL
-                .with(operation.id(), "--force")
-                .warning("Stopping it where it is can leave a mix of old and new blocks."))
-        .filter(_ -> operation.rollsBack() && operation.holdsPods());
+    return operation
+        .forcedLoss()
+        .filter(_ -> operation.holdsPods())
+        .map(Action.Verb.OPERATION_CANCEL.with(operation.id(), "--force")::warning);
   }
 }

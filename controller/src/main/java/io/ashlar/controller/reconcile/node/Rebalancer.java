@@ -287,8 +287,8 @@ public final class Rebalancer {
           volume.id(),
           Events.warning(
               "ReplicaMoveCancelled",
-              "The new replica failed, timed out or no longer fits, or a node or the volume"
-                  + " changed. The next attempt is in %s.",
+              "The new replica failed, timed out or no longer fits, a node or the volume changed,"
+                  + " or a user cancelled the move. The next attempt is in %s.",
               delay.toMinutes() > 1
                   ? delay.toMinutes() + " minutes"
                   : delay.toSeconds() + " seconds"));

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.ashlar.controller.state.backup.internal.RetentionState;
 import io.ashlar.model.StoredAs;
+import io.ashlar.model.internal.Internal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
@@ -79,6 +80,24 @@ public record ScheduleRecord(
         message,
         deletedMillis,
         retention);
+  }
+
+  /** The last time of the schedule that has passed; empty unless it is active and has run. */
+  @Internal
+  public Optional<Long> lastDueMillis() {
+    if (lastRun.isEmpty() || dueMillis().isEmpty()) {
+      return Optional.empty();
+    }
+    Cron times = spec.times();
+    long back = 1000;
+    while (times.nextMillis(sinceMillis - back) > sinceMillis) {
+      back *= 2;
+    }
+    long due = times.nextMillis(sinceMillis - back);
+    while (times.nextMillis(due) <= sinceMillis) {
+      due = times.nextMillis(due);
+    }
+    return Optional.of(due);
   }
 
   /** Empty while it is new, invalid or suspended. */

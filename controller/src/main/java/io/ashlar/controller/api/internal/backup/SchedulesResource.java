@@ -115,6 +115,11 @@ public record SchedulesResource(Schedules schedules) implements Resource {
             "the grace period was not ended",
             exchange -> respond(exchange, schedules.endGrace(exchange.pathParam("name")))),
         new Route(
+            HandlerType.POST,
+            "/schedules/{name}/retry",
+            "the run was not repeated",
+            exchange -> respond(exchange, schedules.retry(exchange.pathParam("name")))),
+        new Route(
             HandlerType.DELETE, "/schedules/{name}", "the schedule was not deleted", this::delete));
   }
 

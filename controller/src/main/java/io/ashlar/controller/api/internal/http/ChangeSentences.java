@@ -83,6 +83,7 @@ final class ChangeSentences {
               "PUT /schedules/{name}",
               "Saved schedule {name}, which runs at {cron}[ and keeps {keep}][,"
                   + " suspended{?suspend}]"),
+          entry("POST /schedules/{name}/retry", "Repeated the last run of schedule {name}"),
           entry("POST /schedules/{name}/expire", "Ended the grace period of schedule {name}"),
           entry("POST /volumes/{volume}/acknowledge-fork", "Chose the volume over its forks"),
           entry("DELETE /schedules/{name}", "Removed schedule {name}"),

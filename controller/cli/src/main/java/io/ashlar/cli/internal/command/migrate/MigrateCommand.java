@@ -12,6 +12,8 @@ import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.migrate.Migration;
 import io.ashlar.cli.internal.migrate.MigrationRequest;
 import io.ashlar.model.ByteSizes;
+import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -95,6 +97,23 @@ public final class MigrateCommand extends Verb {
       outcome = rollback ? migration.rollBack() : migration.migrate(request);
     }
     print(Document.listOfRecords(List.of(outcome)), text(outcome));
+  }
+
+  /** Does what {@code --rollback} does, and returns the text to print. */
+  public static String cancel(
+      Api api, String claim, PrintWriter notes, boolean yes, Duration timeout)
+      throws Failure, InterruptedException {
+    Kubernetes kubernetes = api.kubernetes().orElseThrow();
+    try (TerminalOperator operator = new TerminalOperator(notes, yes, timeout)) {
+      return text(
+          new Migration(
+                  new RemoteObjects(kubernetes),
+                  kubernetes.namespace(),
+                  ClaimId.parse(claim),
+                  "",
+                  operator)
+              .rollBack());
+    }
   }
 
   /** Rounded up to whole mebibytes. */

@@ -32,6 +32,7 @@ import picocli.CommandLine.Parameters;
       ScheduleCommands.Update.class,
       ScheduleCommands.Suspend.class,
       ScheduleCommands.Resume.class,
+      ScheduleCommands.Retry.class,
       ScheduleCommands.Expiring.class,
       ScheduleCommands.Expire.class,
       ScheduleCommands.Delete.class
@@ -70,6 +71,18 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
       mixinStandardHelpOptions = true,
       description = "Deletes a schedule. Its snapshots and backups stay.")
   static final class Delete extends Removal {}
+
+  @Command(
+      name = "retry",
+      mixinStandardHelpOptions = true,
+      description =
+          "Repeats a last run that had a problem, for the snapshots and backups that it missed.")
+  static final class Retry extends ObjectVerb {
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      print(api.call(Operations.retrySchedule(name)), VIEW);
+    }
+  }
 
   @Command(
       name = "expiring",

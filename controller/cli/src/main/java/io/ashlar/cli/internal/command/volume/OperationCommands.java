@@ -4,9 +4,11 @@ import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.generated.Operation;
 import io.ashlar.cli.internal.client.generated.OperationList;
+import io.ashlar.cli.internal.client.generated.OperationState;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.command.OperationWait;
 import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.command.migrate.MigrateCommand;
 import io.ashlar.cli.internal.view.OperationView;
 import io.ashlar.cli.internal.view.View;
 import picocli.CommandLine.Command;
@@ -87,16 +89,28 @@ public final class OperationCommands {
   @Command(
       name = "cancel",
       mixinStandardHelpOptions = true,
-      description = "Cancels an operation. An unfinished backup, restore or import is deleted.")
+      description = "Cancels an operation. An unfinished backup, restore, import, snapshot or clone is deleted.")
   static final class Cancel extends OperationVerb {
     @Option(
         names = "--force",
         description =
-            "Stop a rollback that cannot be reversed. This can leave a mix of old and new blocks.")
+            "Stop a rollback that cannot be reversed. This can leave a mix of old and new blocks."
+ + " Or delete a standby that has data.")
     private boolean force;
+
+    @Option(names = "--yes", description = "Do not ask before a migration's workload is stopped.")
+    private boolean yes;
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
+      if (id.startsWith("migrate-") && api.kubernetes().isPresent()) {
+        Operation migration = api.call(Operations.getOperation(id));
+        if (migration.state().is(OperationState.RUNNING)) {
+          String claim = migration.volumes().getFirst().name();
+          out().print(MigrateCommand.cancel(api, claim, notes(), yes, timeout()));
+          return;
+        }
+      }
       api.send(Operations.cancelOperation(id).force(force));
       out().println("Operation " + id + " is cancelled.");
     }
