@@ -5,6 +5,7 @@ import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.ports.Platform;
+import io.ashlar.controller.internal.status.Status;
 import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.nodes.NodeAgents;
@@ -49,7 +50,7 @@ public final class SimController {
             _ -> new ControlPlane.NodeLinks(agents, channels),
             parts);
     plane.standForElection();
-    client = new SimClient(plane.services, plane.backups, plane.status);
+    client = new SimClient(plane.services, plane.backups, this::status);
   }
 
   /** A request that would wait fails at once instead, and the model repeats it. */
@@ -91,6 +92,12 @@ public final class SimController {
 
     @Override
     public void close() {}
+  }
+
+  /** The statistics are cached for a second of real time, on which no seed may depend. */
+  private Status status() {
+    plane.cluster.nodes().all().forEach(it -> plane.stats.invalidate(it.id()));
+    return plane.status.report();
   }
 
   public Cluster cluster() {

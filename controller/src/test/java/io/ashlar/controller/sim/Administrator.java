@@ -1,5 +1,7 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.status.Action;
 import io.ashlar.controller.internal.status.Finding;
@@ -8,6 +10,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.model.Member;
@@ -47,10 +50,6 @@ final class Administrator {
           FindingCode.NO_SPACE_TO_REBUILD,
           FindingCode.DRAIN_BLOCKED);
 
-  /** They last until the next run, or until the backups are deleted. */
-  private static final Set<FindingCode> PAST_FAILURES =
-      EnumSet.of(FindingCode.SCHEDULE_FAILED, FindingCode.BACKUP_FAILED);
-
   /** Told of a claim whose newer snapshots a promotion may drop. */
   Consumer<ModelClaim> onPromotion = _ -> {};
 
@@ -68,13 +67,10 @@ final class Administrator {
     return site.client();
   }
 
-  /** Until the status is OK, except for reports of past failures. */
+  /** Until the status is OK. */
   void repair() {
     timeline.run(Duration.ofMinutes(1));
-    follow(
-        it ->
-            (it.severity() != Finding.Severity.INFO && !PAST_FAILURES.contains(it.kind()))
-                || it.kind() == FindingCode.NODE_CORDONED);
+    follow(it -> it.severity() != Finding.Severity.INFO || it.kind() == FindingCode.NODE_CORDONED);
   }
 
   /** Leaves a shortage of space or nodes for the next faults to meet. */
@@ -109,7 +105,7 @@ final class Administrator {
     }
   }
 
-  private void addNode() {
+  void addNode() {
     ModelNode node = world.addNode("zone" + world.random.nextInt(3), ModelSite.POOL_BYTES);
     timeline.note("nodes_supplied", node);
     world.records().forEach(it -> node.addPool(it.spec().diskClass(), ModelSite.POOL_BYTES));
@@ -120,6 +116,31 @@ final class Administrator {
     List<String> words = action.arguments();
     Runnable command =
         switch (action.verb()) {
+          case BACKUP_CREATE ->
+              () ->
+                  backups()
+                      .create(
+                          new Backups.Request(
+                              words.getFirst(),
+                              words.get(4),
+                              List.of(site.record(new VolumeId(words.get(2)))),
+                              "",
+                              BackupRecord.Options.DEFAULT));
+          case BACKUP_DELETE -> () -> deleteBackup(action);
+          case BACKUP_VERIFY -> () -> backups().verify(backups().get(words.getFirst()));
+          case DISK_DRAIN -> () -> disksOf(action).drain(words.get(2));
+          case DISK_REMOVE ->
+              () -> {
+                if (disksOf(action).remove(words.get(2))) {
+                  requireWarning(action);
+                }
+              };
+          case SCHEDULE_DELETE ->
+              () -> {
+                requireWarning(action);
+                new Schedules(site.backups()).delete(words.getFirst());
+              };
+          case SCHEDULE_RETRY -> () -> new Schedules(site.backups()).retry(words.getFirst());
           case CLUSTER_RECOVER ->
               () -> {
                 site.call(() -> client().recover(world.deletedNodes));
@@ -181,9 +202,30 @@ final class Administrator {
     }
   }
 
-  private static VolumeId warnedAbout(Action action) {
+  private Backups backups() {
+    return new Backups(site.backups());
+  }
+
+  private void deleteBackup(Action action) {
+    BackupRecord backup = backups().get(action.arguments().getFirst());
+    if (backup.phase() == BackupRecord.Phase.READY) {
+      requireWarning(action);
+      Violation.require(backup.damaged(), "the advice is to delete a good backup: %s", backup);
+    }
+    backups().delete(backup);
+  }
+
+  private ModelDisks disksOf(Action action) {
+    return world.nodes.get(new NodeId(action.arguments().get(1))).disks;
+  }
+
+  private static void requireWarning(Action action) {
     Violation.require(
         !action.warning().isEmpty(), "'%s' gives up data without a warning", action.command());
+  }
+
+  private static VolumeId warnedAbout(Action action) {
+    requireWarning(action);
     return new VolumeId(action.arguments().getFirst());
   }
 

@@ -2,6 +2,7 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Images;
+import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.operation.OperationService;
@@ -22,19 +23,22 @@ import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.model.VolumeId;
-import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Two claims with pods, a group snapshot, a backup and a volume in the trash, for verbs to act on.
  */
 final class Application {
   private static final String PREFIX = "app";
+  private static final Set<Operation.Kind> RESTORES =
+      Set.of(Operation.Kind.RESTORE, Operation.Kind.IMPORT, Operation.Kind.DEMOTE);
 
   final OperationChecks checks;
   private final ModelSite site;
@@ -67,11 +71,16 @@ final class Application {
     }
     site.await("the pods", () -> site.workloads.pods.stream().allMatch(it -> it.running));
     volumes.forEach(site::writeMounted);
-    checks = new OperationChecks(site, site.content(deleted).token());
+    checks = new OperationChecks(site, deleted);
   }
 
   static boolean owns(VolumeRecord volume) {
     return volume.spec().name().startsWith(PREFIX) || volume.spec().restore().isPresent();
+  }
+
+  boolean owns(Operation operation) {
+    return world.records().stream()
+        .anyMatch(it -> it.id().value().equals(operation.volumes().getFirst().id()) && owns(it));
   }
 
   private VolumeId create(String claim) {
@@ -104,23 +113,31 @@ final class Application {
       timeline.runUntil(
           Duration.ofMinutes(1), () -> site.stages().contains(Exclusion.Stage.ROLLING_BACK));
       faults.killNodeOf(focus());
+      world.count("nodes_lost_in_rewinds");
     } else {
       faults.killNodeOf(world.truth(deleted));
       timeline.run(Duration.ofSeconds(world.pick(List.of(0, 90, 90))));
-      start(Verb.REPLACE_FROM_TRASH);
+      start(Verb.REPLACE_FROM_TRASH, world.pick(claims), Duration.ofSeconds(5), () -> false)
+          .ifPresent(_ -> world.count("lost_data_refused"));
     }
   }
 
   /** A refusal is a permitted outcome, and so is a lost response. */
   void start(Verb verb) {
-    String claim = world.pick(claims);
+    var _ = start(verb, world.pick(claims), Duration.ofSeconds(5), () -> false);
+  }
+
+  /** Repeats the request while it is told to, or until it has begun. Returns a final refusal. */
+  Optional<String> start(Verb verb, String claim, Duration limit, BooleanSupplier begun) {
     String name = site.newName(PREFIX);
     timeline.note("verbs", verb + " " + claim);
+    List<String> refusals = new ArrayList<>();
     timeline.runUntil(
-        Duration.ofSeconds(5),
+        limit,
         () -> {
           try {
             Optional.ofNullable(site.workloads.bound.get(claim))
+                .filter(_ -> !begun.getAsBoolean())
                 .flatMap(site::find)
                 .ifPresent(
                     it -> {
@@ -130,12 +147,14 @@ final class Application {
             return true;
           } catch (RefusedException refused) {
             timeline.note("verbs_refused", refused.getMessage());
-            return refused.kind() != RefusedException.Kind.IN_PROGRESS;
+            return refused.kind() != RefusedException.Kind.IN_PROGRESS
+                && refusals.add(refused.getMessage());
           } catch (ClusterStore.StoreException unknown) {
             return true;
           }
         });
     checks.check();
+    return refusals.stream().findFirst();
   }
 
   private void request(Verb verb, String claim, VolumeRecord volume, String name) {
@@ -149,7 +168,7 @@ final class Application {
           case REWIND -> () -> services.rewinds().begin(id, group, true);
           case GROUP_REWIND, UNSAVED_REWIND ->
               () -> services.rewinds().begin(ids(), group, verb == Verb.GROUP_REWIND);
-          case ROLLBACK -> () -> rollBack(volume.id());
+          case ROLLBACK, KEYLESS_ROLLBACK -> () -> rollBack(volume.id(), verb != Verb.ROLLBACK);
           case REPLACE_FROM_TRASH ->
               () -> services.trash().replace(deleted.value(), Optional.of(claim));
           case REPLACE_FROM_BACKUP ->
@@ -160,7 +179,7 @@ final class Application {
                           services.records(),
                           site.workloads)
                       .begin(backup, new ClaimName(ModelSite.NAMESPACE, claim), "");
-          case CANCEL -> () -> cancel(_ -> world.random.nextBoolean());
+          case CANCEL -> () -> cancelAny();
           case MIGRATE ->
               () ->
                   site.workloads.migrations.add(
@@ -187,6 +206,8 @@ final class Application {
                 var _ =
                     site.restores().demote(List.of(site.record(volume.id())), ModelSite.TARGET, "");
               };
+          case PROMOTE -> this::promote;
+          case SWITCHOVER -> () -> switchOver(volume, fresh);
           case SNAPSHOT -> () -> site.client().snapshot(volume.id(), name);
           case CLONE ->
               () ->
@@ -196,12 +217,20 @@ final class Application {
                           fresh.withSource(new VolumeRequest.FromVolume(id)), services.deadline());
           case RESIZE ->
               () -> site.client().change(volume.id(), 2 * ModelSite.GIB, volume.spec().replicas());
-          case MOVE ->
+          case MOVE -> () -> followPod(claim, volume);
+          case DRAIN ->
               () ->
                   services
                       .nodes()
                       .schedule(volume.replicas().getFirst().node(), Scheduling.DRAINING);
-          case REBUILD -> () -> site.client().set(volume.id(), Map.of("ashlar.io/replicas", "1"));
+          case REBUILD ->
+              () ->
+                  site.client()
+                      .set(
+                          volume.id(),
+                          Map.of(
+                              "ashlar.io/replicas",
+                              "" + Math.min(2, volume.spec().replicas() + 1)));
         };
     call.run();
   }
@@ -211,11 +240,53 @@ final class Application {
     site.workloads.detach(volume);
   }
 
-  /** In half of the cases only a pod has the key, so that the rollback is deferred. */
-  private void rollBack(VolumeId volume) {
+  private void followPod(String claim, VolumeRecord volume) {
+    for (ModelWorkloads.Pod pod : site.workloads.pods) {
+      if (pod.claims.contains(claim)) {
+        pod.pinned =
+            world.nodes.values().stream()
+                .filter(it -> it.up && it.of(volume.id()).isEmpty())
+                .findFirst();
+      }
+    }
+    site.workloads.restart(volume.id());
+    site.client().set(volume.id(), Map.of("ashlar.io/automatic-data-locality", "true"));
+  }
+
+  private List<VolumeRecord> standbysOf(VolumeId source) {
+    return world.records().stream()
+        .filter(
+            it ->
+                it.visible()
+                    && RestoreChanges.active(it)
+                        .filter(Restore::follows)
+                        .filter(restore -> restore.source().volume().equals(source.value()))
+                        .isPresent())
+        .toList();
+  }
+
+  private void promote() {
+    Restores.Promotion how = world.pick(List.of(Restores.Promotion.LATEST, Restores.Promotion.NOW));
+    standbysOf(deleted).forEach(it -> site.restores().promote(it, how));
+  }
+
+  private void switchOver(VolumeRecord volume, VolumeRequest fresh) {
+    List<VolumeRecord> standbys = standbysOf(volume.id());
+    if (standbys.isEmpty() || standbys.getFirst().spec().name().equals(fresh.name())) {
+      RestoreChanges.active(volume)
+          .filter(Restore::demoted)
+          .flatMap(Restore::applied)
+          .map(it -> new Backups(site.backups()).get(it.backup()))
+          .ifPresent(it -> site.restores().create(fresh, it, true, ""));
+    } else {
+      var _ = site.restores().promote(standbys.getFirst(), Restores.Promotion.SWITCHOVER);
+    }
+  }
+
+  private void rollBack(VolumeId volume, boolean keyless) {
     TakenSnapshot to = site.services().rewinds().plan(volume.value(), group).target();
     stopPod(volume);
-    site.movers.lacksKeys = world.random.nextBoolean();
+    site.movers.lacksKeys = keyless;
     site.services().rollbacks().rollBack(volume.value(), to, OptionalLong.empty());
   }
 
@@ -241,29 +312,72 @@ final class Application {
         Optional.empty());
   }
 
-  private void cancel(Predicate<Operation> which) {
-    OperationService operations = site.operations();
-    operations
+  private List<Operation> running() {
+    return site.operations()
         .all(OperationService.Visibility.ALL)
-        .filter(it -> it.status().cancellable())
-        .filter(which)
-        .toList()
-        .forEach(it -> operations.cancel(it, false, site.services().deadline()));
+        .filter(it -> it.isRunning() || it.status().cancellable())
+        .toList();
   }
 
-  /** Ends what lasts until its user ends it. */
+  /** Also the moves, rebuilds and migrations of other volumes. */
+  private void cancelAny() {
+    List<Operation> running =
+        running().stream().filter(it -> owns(it) || it.kind() != Operation.Kind.SNAPSHOT).toList();
+    if (!running.isEmpty()) {
+      cancel(world.pick(running), false);
+    }
+  }
+
+  void cancel(Operation operation, boolean force) {
+    timeline.note("cancellations", operation.id());
+    if (operation.kind() == Operation.Kind.CLONE && operation.status().cancellable()) {
+      world.truth(new VolumeId(operation.volumes().getFirst().id())).wanted = false;
+    }
+    site.operations().cancel(operation, force, site.services().deadline());
+  }
+
+  void stopDrills() {
+    var _ = site.refusal(() -> new Schedules(site.backups()).delete(PREFIX));
+  }
+
+  /** Ends what lasts until its user ends it. Where that is refused, the volume is deleted. */
   void withdraw(Administrator administrator) {
     site.workloads.migrations.clear();
     site.movers.lacksKeys = false;
-    var _ = site.refusal(() -> new Schedules(site.backups()).delete(PREFIX));
+    stopDrills();
     for (VolumeRecord volume : world.records()) {
-      if (volume.visible()
-          && RestoreChanges.unfinished(volume)
-              .filter(
-                  it -> it.phase() != Restore.Phase.RESTORING && it.phase() != Restore.Phase.DRILL)
-              .isPresent()) {
+      if (awaitsUser(volume.id())) {
+        timeline.runUntil(Duration.ofMinutes(1), () -> tryToCancelRestore(volume.id()));
+      }
+      if (awaitsUser(volume.id())) {
         administrator.giveUp(volume.id());
       }
+    }
+  }
+
+  private boolean awaitsUser(VolumeId volume) {
+    return site.find(volume)
+        .filter(VolumeRecord::visible)
+        .flatMap(RestoreChanges::unfinished)
+        .filter(
+            it ->
+                switch (it.phase()) {
+                  case RESTORING, DRILL, RESUMING -> false;
+                  default -> true;
+                })
+        .isPresent();
+  }
+
+  /** False if it should be repeated. */
+  private boolean tryToCancelRestore(VolumeId volume) {
+    try {
+      running().stream()
+          .filter(it -> RESTORES.contains(it.kind()))
+          .filter(it -> it.volumes().getFirst().id().equals(volume.value()))
+          .forEach(it -> cancel(it, true));
+      return !awaitsUser(volume);
+    } catch (RefusedException refused) {
+      return refused.kind() != RefusedException.Kind.IN_PROGRESS;
     }
   }
 

@@ -93,7 +93,7 @@ public final class ClusterSimMain {
             .map(Object::toString)
             .collect(Collectors.joining(" ", name + ": ", "")));
     if (totals.containsKey("applications")) {
-      System.out.print(Coverage.report(totals.keySet()));
+      System.out.println(Coverage.report(totals.keySet()));
     }
     long failures = end - first - passed.get();
     System.out.printf("passed %d seeds, failed %d%n", passed.get(), failures);

@@ -3,6 +3,8 @@ package io.ashlar.controller.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.internal.operation.Operation;
+import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +16,19 @@ final class ClusterSimTest {
     assertThat(first.counters.get("days")).isGreaterThan(30);
     assertThat(second.counters).isEqualTo(first.counters);
     assertThat(second.store.writes).isEqualTo(first.store.writes);
+  }
+
+  @Test
+  void aHundredConsecutiveSeedsAimAtEveryPairOfStageAndFault() {
+    assertThat(Coverage.SEEDS).isLessThanOrEqualTo(100);
+    for (long first : List.of(1L, 123_456L)) {
+      assertThat(
+              LongStream.range(first, first + Coverage.SEEDS)
+                  .mapToObj(Coverage::pairsOf)
+                  .flatMap(List::stream)
+                  .distinct())
+          .hasSize(Coverage.PAIRS);
+    }
   }
 
   @Test

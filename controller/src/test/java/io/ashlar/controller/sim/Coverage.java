@@ -1,16 +1,56 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.controller.state.internal.Exclusion;
+import io.ashlar.controller.internal.operation.Operation;
+import io.ashlar.controller.state.internal.Exclusion.Stage;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Which faults have struck during which stages of operations. */
+/**
+ * Assigns the pairs of operation stage and fault to the seeds in turn, and likewise the kinds of
+ * operation to cancel. A seed fails unless its own occur, so any {@link #SEEDS} consecutive seeds
+ * that pass have covered all.
+ */
 final class Coverage {
+  record Pair(Stage stage, Fault fault) {
+    @Override
+    public String toString() {
+      return stage + "/" + fault;
+    }
+  }
+
+  private static final int PAIRS_PER_SEED = 3;
+  private static final List<Stage> STAGES = List.of(Stage.values());
+  private static final List<Fault> FAULTS = List.of(Fault.values());
+
+  static final int PAIRS = STAGES.size() * FAULTS.size();
+  static final int SEEDS = Math.ceilDiv(PAIRS, PAIRS_PER_SEED);
+
+  /** A volume cannot shrink, and the CLI cancels migrations. */
+  static final List<Operation.Kind> CANCELLABLE =
+      Stream.of(Operation.Kind.values())
+          .filter(it -> it != Operation.Kind.RESIZE && it != Operation.Kind.MIGRATE)
+          .toList();
+
   private Coverage() {}
 
-  static String pair(Exclusion.Stage stage, Fault fault) {
-    return stage + "/" + fault;
+  /** Neighbours differ in both stage and fault, so that a few seeds already vary. */
+  static List<Pair> pairsOf(long seed) {
+    return IntStream.range(0, PAIRS_PER_SEED)
+        .map(it -> Math.floorMod(seed * PAIRS_PER_SEED + it, PAIRS))
+        .mapToObj(Coverage::pair)
+        .toList();
+  }
+
+  private static Pair pair(int index) {
+    int stage = index % STAGES.size();
+    int fault = (index / STAGES.size() + 4 * stage) % FAULTS.size();
+    return new Pair(STAGES.get(stage), FAULTS.get(fault));
+  }
+
+  static Operation.Kind kindToCancel(long seed) {
+    return CANCELLABLE.get(Math.floorMod(seed, CANCELLABLE.size()));
   }
 
   static boolean isPair(String counter) {
@@ -18,19 +58,7 @@ final class Coverage {
   }
 
   static String report(Set<String> counters) {
-    StringBuilder text =
-        new StringBuilder(
-            "pairs of stage and fault: %d of %d%n"
-                .formatted(
-                    counters.stream().filter(Coverage::isPair).count(),
-                    Exclusion.Stage.values().length * Fault.values().length));
-    for (Exclusion.Stage stage : Exclusion.Stage.values()) {
-      List<Fault> missing =
-          Stream.of(Fault.values()).filter(it -> !counters.contains(pair(stage, it))).toList();
-      if (!missing.isEmpty()) {
-        text.append("  %s has not met %s%n".formatted(stage, missing));
-      }
-    }
-    return text.toString();
+    return "pairs of stage and fault: %d of %d"
+        .formatted(counters.stream().filter(Coverage::isPair).count(), PAIRS);
   }
 }

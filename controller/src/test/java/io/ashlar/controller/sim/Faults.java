@@ -1,11 +1,14 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.control.v1.Disk;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.internal.DiskClass;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Starts faults and maintenance. Each returns what ends it. */
@@ -16,7 +19,7 @@ final class Faults {
   private final World world;
   private final Timeline timeline;
   private long corruptBlocks;
-  private final List<Fault> active = new ArrayList<>();
+  private int failedDisks;
 
   /** What a store restore brings back. */
   SimStore.Backup backup;
@@ -31,34 +34,38 @@ final class Faults {
    * @param focus half of the faults hit a node of this volume, so that they add up
    */
   Runnable start(Fault fault, Truth focus) {
-    active.add(fault);
-    notePairs();
-    Runnable ending = begin(fault, focus);
-    if (ending == NOTHING && fault != Fault.NODE_DEATH) {
-      active.remove(fault);
-      return NOTHING;
-    }
-    return () -> {
-      active.remove(fault);
-      ending.run();
-    };
-  }
-
-  /** Notes the stages that operations are in while faults last. */
-  void notePairs() {
-    if (!active.isEmpty()) {
-      site.stages().forEach(stage -> active.forEach(it -> world.count(Coverage.pair(stage, it))));
-    }
-  }
-
-  private Runnable begin(Fault fault, Truth focus) {
-    List<ModelNode> up =
-        world.nodes.values().stream().filter(world.kubernetes::isSchedulable).toList();
+    List<ModelNode> up = schedulable();
     if (up.isEmpty()) {
       return NOTHING;
     }
     List<ModelNode> holders = up.stream().filter(it -> !it.of(focus.id).isEmpty()).toList();
-    ModelNode node = world.pick(holders.isEmpty() || world.random.nextBoolean() ? up : holders);
+    return begin(
+        fault,
+        world.pick(holders.isEmpty() || world.random.nextBoolean() ? up : holders),
+        _ -> false);
+  }
+
+  /** On a node with a replica of the volume, or on the one where it is attached. */
+  Runnable strike(Fault fault, VolumeRecord volume) {
+    boolean hitsData = Set.of(Fault.CORRUPTION, Fault.FAILED_DISK, Fault.HUNG_DISK).contains(fault);
+    List<ModelNode> nodes =
+        schedulable().stream()
+            .filter(it -> !it.of(volume.id()).isEmpty() || (!hitsData && volume.usedBy(it.id)))
+            .toList();
+    Violation.require(
+        !nodes.isEmpty() && schedulable().size() > 2, "%s cannot strike %s", fault, volume);
+    return begin(fault, world.pick(nodes), it -> it.volume.id.equals(volume.id()));
+  }
+
+  List<ModelNode> schedulable() {
+    return world.nodes.values().stream().filter(world.kubernetes::isSchedulable).toList();
+  }
+
+  /**
+   * @param certain the replicas that a failed disk does not spare
+   */
+  private Runnable begin(Fault fault, ModelNode node, Predicate<ModelReplica> certain) {
+    List<ModelNode> up = schedulable();
     return switch (fault) {
       case NODE_OUTAGE -> stop("node_outages", List.of(node));
       case ZONE_OUTAGE ->
@@ -72,7 +79,7 @@ final class Faults {
       case CONTROLLER_CRASH -> killControllers();
       case LEADER_CHANGE -> expireLease();
       case CORRUPTION -> corrupt(node);
-      case FAILED_DISK -> loseShards(node);
+      case FAILED_DISK -> loseShards(node, certain);
       case NODE_DEATH -> up.size() > 2 ? kill(node) : NOTHING;
       case HUNG_DISK -> hangDisk(node);
       case LINK_DOWN -> cutLink(node);
@@ -86,7 +93,6 @@ final class Faults {
   /** One of the volume's nodes dies, if two others are left. */
   void killNodeOf(Truth volume) {
     if (world.nodes.size() > 2) {
-      site.stages().forEach(it -> world.count(Coverage.pair(it, Fault.NODE_DEATH)));
       var _ = kill(world.pick(volume.replicas).node);
     }
   }
@@ -114,6 +120,7 @@ final class Faults {
   private Runnable targetOutage() {
     timeline.note("target_outages", "");
     site.movers.targetDown = true;
+    site.movers.targetRefuses = world.random.nextBoolean();
     return () -> site.movers.targetDown = false;
   }
 
@@ -250,9 +257,10 @@ final class Faults {
     return NOTHING;
   }
 
-  /** A scrub finds a block of each replica corrupt. */
+  /** A scrub finds a block of each replica corrupt, and SMART predicts the disk's failure. */
   private Runnable corrupt(ModelNode node) {
     timeline.note("corruption", node);
+    node.disks.add(Disk.State.IN_USE);
     for (ModelReplica replica : node.all()) {
       if (replica.corrupt.size() < 8) {
         replica.corrupt.add(++corruptBlocks);
@@ -263,10 +271,11 @@ final class Faults {
   }
 
   /** One of its disks fails for good. */
-  private Runnable loseShards(ModelNode node) {
+  private Runnable loseShards(ModelNode node, Predicate<ModelReplica> certain) {
     timeline.note("failed_disks", node);
+    node.disks.add(++failedDisks % 3 == 0 ? Disk.State.LEFT_OUT : Disk.State.FAILED);
     for (ModelReplica replica : node.all()) {
-      if (world.random.nextBoolean()) {
+      if (world.random.nextBoolean() || certain.test(replica)) {
         replica.shardMissing = true;
         replica.writes = -1;
         replica.storedBytes /= 2;

@@ -157,7 +157,7 @@ final class ModelClones extends ModelAgents {
         !base.isWhole()
             || !node.bootId.equals(hydration.bootId)
             || world.loop.since(hydration.createdNanos).compareTo(DEFERRAL) >= 0;
-    if (hydration.started && base.isWhole()) {
+    if (hydration.started && base.isWhole() && !world.slow.contains(World.Work.JOBS)) {
       long bytes = Math.min(hydration.bytesLeft, (long) (HYDRATION_SHARE * node.capacityBytes));
       hydration.bytesLeft -= bytes;
       replica.storedBytes = Math.min(replica.sizeBytes, replica.storedBytes + bytes);

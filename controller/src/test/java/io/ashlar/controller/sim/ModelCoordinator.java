@@ -279,7 +279,7 @@ final class ModelCoordinator {
   private void rollBack() {
     if (membership.canCancelRollback()) {
       propose(membership.withRollbackUnstarted(false));
-    } else {
+    } else if (!world.slow.contains(World.Work.JOBS)) {
       volume.content.rollBack(membership.rollback());
       propose(membership.withRollback(0));
     }
@@ -396,6 +396,9 @@ final class ModelCoordinator {
                 it -> it.withState(ReplicaState.SYNCING).withJoinAttempt(attempt)))) {
       return;
     }
+    if (world.slow.contains(World.Work.RESYNCS)) {
+      return;
+    }
     ModelReplica source = inSyncReplicas().getFirst();
     long bytes = Math.min(source.bytes() - target.bytes(), target.node.resyncBudgetBytes);
     target.node.resyncBudgetBytes -= Math.max(0, bytes);
@@ -432,7 +435,9 @@ final class ModelCoordinator {
     snapshotWaits = true;
     step();
     snapshotWaits = false;
-    if (!serving || inSyncReplicas().size() < inSync().size()) {
+    if (!serving
+        || inSyncReplicas().size() < inSync().size()
+        || world.slow.contains(World.Work.SNAPSHOTS)) {
       return Optional.empty();
     }
     if (membership.snapshots().stream().anyMatch(it -> it.number() >= number)) {

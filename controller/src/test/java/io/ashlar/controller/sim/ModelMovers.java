@@ -11,6 +11,7 @@ import io.ashlar.control.v1.JobStatus.State;
 import io.ashlar.control.v1.ListManifestsRequest;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
+import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.ReadFilesReply;
 import io.ashlar.control.v1.ReadFilesRequest;
 import io.ashlar.control.v1.ReadManifestRequest;
@@ -21,7 +22,6 @@ import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.grpc.Channel;
-import io.grpc.Status;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -48,6 +48,10 @@ final class ModelMovers implements NodeChannels {
   final Set<String> proven = new HashSet<>();
 
   boolean targetDown;
+
+  /** While it is down, its errors look permanent, as with revoked credentials. */
+  boolean targetRefuses;
+
   boolean corrupting;
   boolean lacksKeys;
 
@@ -80,8 +84,8 @@ final class ModelMovers implements NodeChannels {
   }
 
   private List<Object> serve(ModelNode node, DirectChannel.Request request) {
-    if (request.method().equals("Get")) {
-      throw Status.UNIMPLEMENTED.asRuntimeException(); // statistics, on a thread of their own
+    if (request.method().equals("Get")) { // on a thread of its own, so it changes nothing
+      return List.of(NodeStatsReply.newBuilder().addAllDisks(node.disks.reports()).build());
     }
     jobs.values().removeIf(it -> !it.node.up || !it.node.bootId.equals(it.bootId));
     ((Message) request.message())
@@ -151,11 +155,14 @@ final class ModelMovers implements NodeChannels {
       if (job.node.up
           && job.node.bootId.equals(job.bootId)
           && job.status.getState() == State.RUNNING) {
-        world.activity++;
-        job.status.setState(
-            targetDown && job.spec.hasTarget()
-                ? interrupted(job, "the target is down")
-                : advance(job));
+        boolean slow = world.slow.contains(World.Work.JOBS);
+        world.activity += slow ? 0 : 1;
+        if (targetDown && job.spec.hasTarget()) {
+          job.status.setMessage("the target is down");
+          job.status.setState(targetRefuses ? State.FAILED : State.INTERRUPTED);
+        } else if (!slow || job.spec.hasRollBack()) { // its coordinator holds a rollback
+          job.status.setState(advance(job));
+        }
       }
     }
   }

@@ -49,6 +49,7 @@ final class ModelNode {
   boolean linkUp = true;
 
   final ModelLink link;
+  final ModelDisks disks = new ModelDisks();
 
   long stateDirId;
   String bootId = "";
@@ -141,6 +142,7 @@ final class ModelNode {
   /** Loses its disks and its state directory. */
   void wipe() {
     pools.values().forEach(pool -> List.copyOf(pool.replicas.values()).forEach(this::remove));
+    disks.clear();
     stateDirId = world.random.nextLong();
     storeAge = io.ashlar.control.v1.StoreAge.getDefaultInstance();
   }
@@ -218,6 +220,7 @@ final class ModelNode {
               .setClockMillis(world.loop.epochMillis())
               .setNetwork(probePeers())
               .addAllDependencies(hungDisks())
+              .addAllDependencies(disks.smartWarnings())
               .addAllDependencies(memoryShortage())
               .setPeersVersion(peersVersions.getOrDefault(controller, 0L))
               .build();

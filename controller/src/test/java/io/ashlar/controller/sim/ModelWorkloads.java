@@ -53,6 +53,12 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
   /** The attachments whose status is not attached. */
   private final Set<VolumeId> held = new HashSet<>();
 
+  /**
+   * By incoming volume, the node on which Kubernetes has created the displaced volume's attachment
+   * again, because it still remembered a deleted pod.
+   */
+  private final Map<VolumeId, ModelNode> staleAttachments = new TreeMap<>();
+
   final class Pod {
     final List<String> claims;
     boolean running;
@@ -62,6 +68,9 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
     /** It does not end when it is deleted. */
     boolean hangs;
+
+    /** False while its workload is scaled down. */
+    boolean wanted = true;
 
     private int uid = ++uids;
     private ModelNode node;
@@ -78,6 +87,11 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
     Pod(String... claims) {
       this.claims = List.of(claims);
+    }
+
+    void scaleDown() {
+      wanted = false;
+      replace();
     }
 
     private void delete() {
@@ -104,7 +118,7 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
       }
       List<ModelNode> nodes =
           world.nodes.values().stream().filter(it -> it.up && pinned.orElse(it) == it).toList();
-      if (volumes.isEmpty() && bound.keySet().containsAll(claims) && !nodes.isEmpty()) {
+      if (wanted && volumes.isEmpty() && bound.keySet().containsAll(claims) && !nodes.isEmpty()) {
         volumes = claims.stream().map(bound::get).toList();
         node = world.pick(nodes);
         bootId = node.bootId;
@@ -177,6 +191,30 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
   void step() {
     pods.forEach(Pod::step);
+    staleAttachments.entrySet().removeIf(it -> deleteStaleAttachment(it.getKey(), it.getValue()));
+  }
+
+  /** At the worst time. The attacher resolves its PersistentVolume to the incoming volume. */
+  private boolean deleteStaleAttachment(VolumeId incoming, ModelNode node) {
+    if (!bound.containsValue(incoming)) {
+      return true;
+    }
+    if (attachments.get(incoming) != node || pods.stream().noneMatch(it -> it.uses(incoming))) {
+      return false;
+    }
+    try {
+      world.controllers.any().client().unpublishThroughCsi(incoming, node.id);
+      world.count("stale_attachments");
+      return true;
+    } catch (RefusedException | ClusterStore.StoreException later) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean detachesPredecessor(VolumeId volume, NodeId node) {
+    ModelNode stale = staleAttachments.get(volume);
+    return stale != null && stale.id.equals(node) && attachments.get(volume) == stale;
   }
 
   /** Its user deletes the claim and the workload. */
@@ -367,6 +405,8 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
     if (awaited.isEmpty()) {
       attachments.remove(replacement.displaced());
       bind(claim, replacement.incoming());
+      scheduled.forEach(
+          it -> it.pinned.ifPresent(node -> staleAttachments.put(replacement.incoming(), node)));
     }
     return names(awaited).stream().findFirst().map(it -> "pod " + it + " has not stopped");
   }

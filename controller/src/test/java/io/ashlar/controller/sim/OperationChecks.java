@@ -2,6 +2,8 @@ package io.ashlar.controller.sim;
 
 import com.google.common.collect.Sets;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.model.VolumeId;
@@ -25,6 +27,7 @@ final class OperationChecks {
 
   private final ModelSite site;
   private final World world;
+  private final VolumeId deleted;
   private final long restoredToken;
 
   /** The tokens that a pod may read. */
@@ -35,18 +38,23 @@ final class OperationChecks {
   private final Set<VolumeId> mustReverse = new HashSet<>();
   private final Set<VolumeId> everBound = new HashSet<>();
 
+  /** A restored store may have forgotten a demotion. */
+  private boolean restored;
+
   /**
-   * @param restoredToken what the trash and the backup hold
+   * @param deleted the volume in the trash, whose data the backup has too
    */
-  OperationChecks(ModelSite site, long restoredToken) {
+  OperationChecks(ModelSite site, VolumeId deleted) {
     this.site = site;
     this.world = site.world;
-    this.restoredToken = restoredToken;
+    this.deleted = deleted;
+    this.restoredToken = site.content(deleted).token();
     everBound.addAll(site.workloads.bound.values());
     everBound.forEach(it -> allowed.put(it, Sets.newHashSet(site.content(it).token())));
   }
 
   void check() {
+    restored |= site.workloads.recovering;
     for (VolumeRecord volume : world.records()) {
       if (Application.owns(volume)) {
         Set<Long> tokens =
@@ -56,6 +64,7 @@ final class OperationChecks {
           checkRead(volume.id(), tokens);
         }
         checkSwitch(volume);
+        checkSwitchover(volume);
       }
     }
     Violation.require(
@@ -137,6 +146,31 @@ final class OperationChecks {
           "a claim gets a volume that has been unusable for a minute: %s",
           world.truth(id));
     }
+  }
+
+  /** Only a switchover promotes the standby of a claim's volume. */
+  private void checkSwitchover(VolumeRecord volume) {
+    volume
+        .spec()
+        .restore()
+        .filter(it -> it.phase() == Restore.Phase.DONE && !restored)
+        .flatMap(
+            it ->
+                everBound.stream()
+                    .filter(source -> source.value().equals(it.source().volume()))
+                    .findAny())
+        .filter(it -> !it.equals(deleted) && !it.equals(volume.id()))
+        .flatMap(site::find)
+        .filter(VolumeRecord::visible)
+        .ifPresent(
+            source -> {
+              world.counters.putIfAbsent("switchovers", 1L);
+              Violation.require(
+                  RestoreChanges.unfinished(source).isPresent()
+                      && site.content(source.id()).token() == site.content(volume.id()).token(),
+                  "a switchover leaves two writers, or loses a write: %s",
+                  source);
+            });
   }
 
   /** After the administrator's repairs. */

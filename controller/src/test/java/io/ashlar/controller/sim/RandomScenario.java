@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 final class RandomScenario {
   private static final long POOL_BYTES = 100L << 30;
   private static final int EPISODES = 5;
-  private static final int EPISODES_WITH_VERBS = 3;
+  private static final int EPISODES_WITH_VERBS = 2;
   private static final List<Duration> FAULT_LENGTHS =
       List.of(
           Duration.ofSeconds(3),
@@ -30,6 +30,7 @@ final class RandomScenario {
           Duration.ofHours(1),
           Duration.ofDays(2));
 
+  private final long seed;
   private final ModelSite site;
   private final World world;
   private final Timeline timeline;
@@ -50,6 +51,7 @@ final class RandomScenario {
   private Optional<Application> application = Optional.empty();
 
   RandomScenario(ClusterRun run) {
+    seed = run.seed;
     site = run.site;
     world = run.world;
     boolean all = run.preset == Preset.ALL;
@@ -82,18 +84,17 @@ final class RandomScenario {
   private void checkRound() {
     classes.ifPresent(ClassChanges::check);
     retention.check();
-    application.ifPresent(
-        it -> {
-          faults.notePairs();
-          it.checks.check();
-        });
+    application.ifPresent(it -> it.checks.check());
   }
 
   void run() {
     install();
+    if (!verbs.isEmpty()) {
+      Coverage.pairsOf(seed).forEach(this::aim);
+    }
     SimStore.Backup backup = world.store.backup();
     for (int episode = 0; episode < (verbs.isEmpty() ? EPISODES : EPISODES_WITH_VERBS); episode++) {
-      if (!verbs.isEmpty() && episode % 2 == 0) {
+      if (!verbs.isEmpty() && episode == 1) {
         operate();
       } else if (world.random.nextInt(12) == 0) {
         faults.backup = backup;
@@ -182,14 +183,63 @@ final class RandomScenario {
     }
   }
 
-  /** Verbs and faults overlap on one application. Then the advice has to repair everything. */
-  private void operate() {
+  private Application beginApplication() {
     administrator.repair();
+    while (faults.schedulable().size() < 3) {
+      administrator.addNode();
+    }
     site.addTarget();
     Application app = new Application(site, timeline);
     application = Optional.of(app);
+    backUpStore();
+    return app;
+  }
+
+  private void backUpStore() {
     faults.backup = world.store.backup();
     timeline.run(Duration.ofMinutes(1)); // a restore is noticed only if the store has aged
+  }
+
+  private StageDriver driverOf(Application app) {
+    return new StageDriver(
+        site,
+        timeline,
+        app,
+        () -> {
+          backUpStore();
+          var _ = faults.restoreStore();
+          recover();
+        });
+  }
+
+  /** The fault strikes a volume in the stage. Sometimes more verbs and another fault follow. */
+  private void aim(Coverage.Pair pair) {
+    Application app = beginApplication();
+    StageDriver driver = driverOf(app);
+    StageDriver.Reached reached = driver.reach(pair.stage());
+    if (pair.fault() == Fault.STORE_RESTORE && reached.held() && world.random.nextBoolean()) {
+      backUpStore();
+    }
+    Violation.require(
+        driver.volumesIn(pair.stage()).contains(reached.volume()), "%s does not occur", pair);
+    world.count(pair.toString());
+    List<Runnable> endings = new ArrayList<>();
+    endings.add(faults.strike(pair.fault(), site.record(reached.volume())));
+    if (pair.fault() == Fault.STORE_RESTORE) {
+      driver.release();
+      recover();
+    } else {
+      timeline.run(Duration.ofSeconds(world.pick(List.of(0, 3, 20))));
+      driver.release();
+      timeline.run(world.pick(FAULT_LENGTHS.subList(0, 4)));
+    }
+    overlap(app, world.random.nextInt(2), endings);
+  }
+
+  /** After one cancellation in a healthy cluster, verbs and faults overlap at random. */
+  private void operate() {
+    Application app = beginApplication();
+    driverOf(app).startAndCancel(Coverage.kindToCancel(seed));
     if (world.pick(kinds) == Fault.STORE_RESTORE) {
       startVerbs(app);
       var _ = faults.start(Fault.STORE_RESTORE, app.focus());
@@ -197,8 +247,12 @@ final class RandomScenario {
     } else if (world.random.nextBoolean()) {
       app.loseNodeOfOperation(faults);
     }
-    List<Runnable> endings = new ArrayList<>();
-    for (int count = world.random.nextInt(1, 4); count > 0; count--) {
+    overlap(app, world.random.nextInt(1, 4), new ArrayList<>());
+  }
+
+  /** Then the faults end, and the advice has to repair everything. */
+  private void overlap(Application app, int faultCount, List<Runnable> endings) {
+    for (int count = faultCount; count > 0; count--) {
       startVerbs(app);
       // Most ways out are needed only when a node is lost.
       Fault fault =
@@ -209,7 +263,9 @@ final class RandomScenario {
       }
       timeline.run(world.pick(FAULT_LENGTHS.subList(0, 4)));
     }
-    startVerbs(app);
+    if (faultCount > 0) {
+      startVerbs(app);
+    }
     end(endings);
     timeline.run(Duration.ofMinutes(1));
     app.withdraw(administrator);

@@ -2,11 +2,12 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.attachment.AttachRequest;
 import io.ashlar.controller.internal.parameter.ParameterUpdate;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.status.Finding;
-import io.ashlar.controller.internal.status.StatusService;
+import io.ashlar.controller.internal.status.Status;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.internal.volume.VolumeUpdate;
@@ -14,6 +15,7 @@ import io.ashlar.controller.recovery.ClusterRecovery;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.csi.v1.ControllerUnpublishVolumeRequest;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The requests of users and of Kubernetes, as calls of one controller's services. */
@@ -33,9 +36,9 @@ public final class SimClient {
 
   private final Services services;
   private final BackupContext backups;
-  private final StatusService status;
+  private final Supplier<Status> status;
 
-  public SimClient(Services services, BackupContext backups, StatusService status) {
+  public SimClient(Services services, BackupContext backups, Supplier<Status> status) {
     this.status = status;
     this.services = services;
     this.backups = backups;
@@ -99,6 +102,16 @@ public final class SimClient {
 
   void unpublish(VolumeId volume, NodeId node) {
     services.attachments().detach(volume.value(), node.value(), services.deadline());
+  }
+
+  /** As the attacher's call, which may be meant for the volume that this one replaced. */
+  void unpublishThroughCsi(VolumeId volume, NodeId node) {
+    CsiCalls.unpublish(
+        services,
+        ControllerUnpublishVolumeRequest.newBuilder()
+            .setVolumeId(volume.value())
+            .setNodeId(node.value())
+            .build());
   }
 
   void snapshot(VolumeId volume, String name) {
@@ -185,13 +198,13 @@ public final class SimClient {
   }
 
   Set<String> findingCodes() {
-    return status.report().findings().stream().map(Finding::code).collect(Collectors.toSet());
+    return status.get().findings().stream().map(Finding::code).collect(Collectors.toSet());
   }
 
   /** The codes of the status findings that name each volume, by its id. */
   Map<String, Set<String>> findingsByVolume() {
     Map<String, Set<String>> codes = new TreeMap<>();
-    for (Finding finding : status.report().findings()) {
+    for (Finding finding : status.get().findings()) {
       finding
           .volumes()
           .forEach(
@@ -202,6 +215,6 @@ public final class SimClient {
   }
 
   List<Finding> findings() {
-    return status.report().findings();
+    return status.get().findings();
   }
 }

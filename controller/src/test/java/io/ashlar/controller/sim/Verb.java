@@ -3,6 +3,7 @@ package io.ashlar.controller.sim;
 import io.ashlar.controller.internal.operation.Operation;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What the users of an {@link Application} ask for. Each starts and returns. */
 enum Verb {
@@ -10,6 +11,8 @@ enum Verb {
   GROUP_REWIND,
   UNSAVED_REWIND,
   ROLLBACK,
+  /** Only a pod has the key, so that the rollback is deferred. */
+  KEYLESS_ROLLBACK,
   REPLACE_FROM_TRASH,
   REPLACE_FROM_BACKUP,
   CANCEL,
@@ -21,10 +24,14 @@ enum Verb {
   IMPORT,
   DRILL,
   DEMOTE,
+  PROMOTE,
+  /** The next step for a demoted claim: a standby, and then its promotion. */
+  SWITCHOVER,
   SNAPSHOT,
   CLONE,
   RESIZE,
   MOVE,
+  DRAIN,
   REBUILD;
 
   /** Those that stop pods. */
@@ -37,11 +44,16 @@ enum Verb {
           REPLACE_FROM_TRASH,
           REPLACE_FROM_BACKUP);
 
+  static List<Verb> starting(Operation.Kind kind) {
+    return Stream.of(values()).filter(it -> it.starts().equals(Optional.of(kind))).toList();
+  }
+
   Optional<Operation.Kind> starts() {
     return switch (this) {
-      case CANCEL -> Optional.empty();
+      case CANCEL, PROMOTE, SWITCHOVER, DRAIN -> Optional.empty();
       case GROUP_REWIND, UNSAVED_REWIND -> Optional.of(Operation.Kind.REWIND);
       case REPLACE_FROM_TRASH, REPLACE_FROM_BACKUP -> Optional.of(Operation.Kind.REPLACE);
+      case KEYLESS_ROLLBACK -> Optional.of(Operation.Kind.ROLLBACK);
       case STANDBY -> Optional.of(Operation.Kind.RESTORE);
       default -> Optional.of(Operation.Kind.valueOf(name()));
     };

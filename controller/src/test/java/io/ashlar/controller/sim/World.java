@@ -15,6 +15,7 @@ import io.ashlar.model.VolumeId;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +34,12 @@ final class World {
   private static final double RESYNC_SHARE = 0.03;
 
   private static final RecordCodec<VolumeRecord> CODEC = new RecordCodec<>(VolumeRecord.class);
+
+  enum Work {
+    JOBS,
+    RESYNCS,
+    SNAPSHOTS
+  }
 
   final Random random;
   final EventLoop loop;
@@ -54,6 +61,9 @@ final class World {
 
   /** How often, in percent, coordinators run in the middle of a controller's step. */
   int interleaving;
+
+  /** What makes no progress for now, though nothing has failed. */
+  final Set<Work> slow = EnumSet.noneOf(Work.class);
 
   /** What the nodes support. */
   int featureLevel = FeatureLevel.SUPPORTED;

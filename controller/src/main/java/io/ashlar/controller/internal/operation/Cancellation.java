@@ -62,8 +62,7 @@ record Cancellation(
                     sources
                         .apply(source)
                         .filter(VolumeRecord::visible)
-                        .flatMap(
-                            it -> SnapshotChanges.staying(it, source.forCopies().snapshot())))
+                        .flatMap(it -> SnapshotChanges.staying(it, source.forCopies().snapshot())))
             .isPresent();
   }
 

@@ -118,7 +118,9 @@ public record OperationService(
   public Operation observed(Operation operation) {
     Status status = operation.status();
     List<VolumeRecord> records =
-        operation.volumes().stream().flatMap(it -> cluster().cachedVolume(it.id()).stream()).toList();
+        operation.volumes().stream()
+            .flatMap(it -> cluster().cachedVolume(it.id()).stream())
+            .toList();
     if (!operation.isRunning() || records.isEmpty()) {
       return operation;
     }
@@ -156,7 +158,10 @@ public record OperationService(
 
   private String stopping(List<VolumeRecord> records) {
     return records.stream()
-        .flatMap(volume -> services.claimObjects().stream().flatMap(it -> it.usersOf(volume).running().stream()))
+        .flatMap(
+            volume ->
+                services.claimObjects().stream()
+                    .flatMap(it -> it.usersOf(volume).running().stream()))
         .findFirst()
         .map(it -> "pod " + it + " to stop")
         .orElse("the volume to detach");
@@ -164,7 +169,9 @@ public record OperationService(
 
   private Status withJobs(Status status, List<VolumeRecord> records) {
     List<JobStatus> jobs =
-        backups.map(Restores::new).stream().flatMap(it -> records.stream().map(it::progress)).toList();
+        backups.map(Restores::new).stream()
+            .flatMap(it -> records.stream().map(it::progress))
+            .toList();
     return status.at(
         jobs.stream().mapToLong(JobStatus::getDoneBytes).sum(),
         jobs.stream().mapToLong(JobStatus::getTotalBytes).sum());

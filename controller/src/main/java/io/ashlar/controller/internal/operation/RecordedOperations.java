@@ -76,7 +76,10 @@ record RecordedOperations(
                                 Kind.SNAPSHOT,
                                 it.name(),
                                 it.name(),
-                                Status.running("taking", "", !it.name().startsWith(BackupRecord.SNAPSHOT_PREFIX)))),
+                                Status.running(
+                                    "taking",
+                                    "",
+                                    !it.name().startsWith(BackupRecord.SNAPSHOT_PREFIX)))),
                 volume
                     .source()
                     .filter(_ -> SourceLink.blocksSnapshots(volume))
@@ -305,7 +308,9 @@ record RecordedOperations(
         !RestoreChanges.isStale(volume)
             && switch (phase) {
               case DEMOTING, DEMOTED, DRILL, PROMOTING -> true;
-              case RESTORING, IMPORTING, STANDBY -> holdsNothing(restore) && (RestoreChanges.hasFailed(volume) || !claimed.test(volume));
+              case RESTORING, IMPORTING, STANDBY ->
+                  holdsNothing(restore)
+                      && (RestoreChanges.hasFailed(volume) || !claimed.test(volume));
               case TAKING_OVER, RESUMING, DONE -> false;
             };
     Status status =
@@ -317,7 +322,8 @@ record RecordedOperations(
                   Status.running(
                       text(phase), problem.isEmpty() ? "a promotion" : problem, cancellable);
               case DRILL ->
-                  Status.running(restore.checking() ? "checking" : "restoring", problem, cancellable);
+                  Status.running(
+                      restore.checking() ? "checking" : "restoring", problem, cancellable);
               default -> Status.running(text(phase), problem, cancellable);
             };
     return on(

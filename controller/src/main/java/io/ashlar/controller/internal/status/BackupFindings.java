@@ -43,7 +43,7 @@ final class BackupFindings {
                 FindingCode.SCHEDULE_FAILED,
                 "Schedules whose last run had a problem",
                 "ashlar schedule list",
- remedies::of),
+                remedies::of),
             count(
                 backups,
                 it ->
@@ -51,7 +51,8 @@ final class BackupFindings {
                         && (it.phase() == BackupRecord.Phase.FAILED || it.attempt().stuck()),
                 FindingCode.BACKUP_FAILED,
                 "Failed backups",
-                "ashlar backup list", remedies::of),
+                "ashlar backup list",
+                remedies::of),
             damaged(backups, remedies),
             drills(
                 drills,
@@ -74,13 +75,15 @@ final class BackupFindings {
                 it -> it.visible() && RestoreChanges.hasFailed(it) && !RestoreChanges.isScratch(it),
                 FindingCode.RESTORE_FAILED,
                 "Failed restores",
-                "ashlar backup restores", _ -> List.of()),
+                "ashlar backup restores",
+                _ -> List.of()),
             count(
                 volumes,
                 it -> it.visible() && isStalled(it),
                 FindingCode.RESTORE_STALLED,
                 "Restores that keep being interrupted",
-                "ashlar backup restores", _ -> List.of()),
+                "ashlar backup restores",
+                _ -> List.of()),
             standbys(
                 context,
                 volumes,
@@ -153,18 +156,20 @@ final class BackupFindings {
         .map(
             newest ->
                 new Finding(
-                    Finding.Severity.WARNING,
-                    FindingCode.BACKUP_FAILED,
-                    "Damaged backups, which cannot be restored: %d. The newest is '%s' of volume %s: %s."
-                        .formatted(
-                            damaged.size(),
-                            newest.manifest().name(),
-                            newest.manifest().volume().name(),
-                            newest.problem()),
-                    "Find out what changes objects in the target, such as a lifecycle rule. Make"
-                        + " sure that each volume has a newer backup and delete the damaged ones,"
-                        + " or put the objects back and run 'ashlar backup verify'.",
-                    "ashlar backup list").offering(remedies.of(newest)));
+                        Finding.Severity.WARNING,
+                        FindingCode.BACKUP_FAILED,
+                        "Damaged backups, which cannot be restored: %d. The newest is '%s' of volume %s: %s."
+                            .formatted(
+                                damaged.size(),
+                                newest.manifest().name(),
+                                newest.manifest().volume().name(),
+                                newest.problem()),
+                        "Find out what changes objects in the target, such as a lifecycle rule."
+                            + " Make sure that each volume has a newer backup and delete the"
+                            + " damaged ones, or put the objects back and run 'ashlar backup"
+                            + " verify'.",
+                        "ashlar backup list")
+                    .offering(remedies.of(newest)));
   }
 
   private static boolean isStalled(VolumeRecord volume) {

@@ -32,7 +32,10 @@ record BackupRemedies(Catalog catalog, List<VolumeRecord> volumes) {
             .filter(it -> it.createdMillis() > backup.createdMillis() || isRetryOf(it, backup))
             .toList();
     Optional<VolumeRecord> volume =
-        volumes.stream().filter(it -> it.id().value().equals(backup.volumeId())).findFirst().filter(BackupRemedies::canBackUp);
+        volumes.stream()
+            .filter(it -> it.id().value().equals(backup.volumeId()))
+            .findFirst()
+            .filter(BackupRemedies::canBackUp);
     if (volume.isPresent() && newer.isEmpty()) {
       return List.of(
           Action.Verb.BACKUP_CREATE.with(
@@ -61,7 +64,8 @@ record BackupRemedies(Catalog catalog, List<VolumeRecord> volumes) {
   private static boolean canBackUp(VolumeRecord volume) {
     return volume.visible()
         && Exclusion.stagesOf(volume).stream()
-            .allMatch(it -> Exclusion.verdict(it, Exclusion.Request.BACKUP) != Exclusion.Verdict.NO);
+            .allMatch(
+                it -> Exclusion.verdict(it, Exclusion.Request.BACKUP) != Exclusion.Verdict.NO);
   }
 
   private boolean isWritable(String target) {

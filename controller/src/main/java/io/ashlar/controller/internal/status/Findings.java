@@ -111,12 +111,13 @@ final class Findings {
     if (pool.failed()) {
       return Optional.of(
           new Finding(
-              Severity.WARNING,
-              FindingCode.POOL_FAILED,
-              "Node %s has no working disk%s.".formatted(node, DiskClass.qualifier(pool.name())),
-              "Add a working disk, or repair the failed one and restart the node daemon.",
-              "ashlar disk list --node " + node)
-          .offering(addDisk(new PoolId(node, pool.name()))));
+                  Severity.WARNING,
+                  FindingCode.POOL_FAILED,
+                  "Node %s has no working disk%s."
+                      .formatted(node, DiskClass.qualifier(pool.name())),
+                  "Add a working disk, or repair the failed one and restart the node daemon.",
+                  "ashlar disk list --node " + node)
+              .offering(addDisk(new PoolId(node, pool.name()))));
     }
     long percent = 100 * (pool.totalBytes() - pool.freeBytes()) / Math.max(1, pool.totalBytes());
     return !PoolUsage.FILLING.isReached(pool, 0)
@@ -189,14 +190,14 @@ final class Findings {
       case FAILED ->
           Optional.of(
               new Finding(
-                  Severity.WARNING,
-                  FindingCode.DISK_FAILED,
-                  subject + " has failed: " + disk.getDetail(),
-                  "Check the node's kernel log. If the cause can be repaired, such as a cable, the"
-                      + " disk and its data return at the node daemon's next start. Otherwise add a"
-                      + " replacement, then remove the failed disk.",
-                  "ashlar disk list --node " + node)
-              .offering(List.of(addDiskLike(node, disk), removeDisk(node, disk))));
+                      Severity.WARNING,
+                      FindingCode.DISK_FAILED,
+                      subject + " has failed: " + disk.getDetail(),
+                      "Check the node's kernel log. If the cause can be repaired, such as a cable,"
+                          + " the disk and its data return at the node daemon's next start."
+                          + " Otherwise add a replacement, then remove the failed disk.",
+                      "ashlar disk list --node " + node)
+                  .offering(List.of(addDiskLike(node, disk), removeDisk(node, disk))));
       case LEFT_OUT ->
           Optional.of(
               !disk.getDiskId().isEmpty()

@@ -89,13 +89,15 @@ public final class OperationCommands {
   @Command(
       name = "cancel",
       mixinStandardHelpOptions = true,
-      description = "Cancels an operation. An unfinished backup, restore, import, snapshot or clone is deleted.")
+      description =
+          "Cancels an operation. An unfinished backup, restore, import, snapshot or clone is"
+              + " deleted.")
   static final class Cancel extends OperationVerb {
     @Option(
         names = "--force",
         description =
             "Stop a rollback that cannot be reversed. This can leave a mix of old and new blocks."
- + " Or delete a standby that has data.")
+                + " Or delete a standby that has data.")
     private boolean force;
 
     @Option(names = "--yes", description = "Do not ask before a migration's workload is stopped.")

@@ -1,0 +1,90 @@
+package io.ashlar.controller.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The advice about failed backups and schedules restores the protection, not just the status. */
+final class BackupRemediesTest {
+  private final ModelTarget target = new ModelTarget();
+  private final ModelSite site = new ModelSite(1, target, new HashMap<>(), this::timeline);
+  private final Timeline timeline = new Timeline(site.world, site::checkRound);
+  private final Administrator administrator = new Administrator(site, timeline);
+  private VolumeId volume;
+
+  private Timeline timeline() {
+    return timeline;
+  }
+
+  @BeforeEach
+  void install() {
+    timeline.runUntilCalm();
+    site.addTarget();
+    volume = site.create("data", ModelSite.GIB, Duration.ZERO);
+    var _ = site.write(volume);
+  }
+
+  private Backups backups() {
+    return new Backups(site.backups());
+  }
+
+  private void assertOneNewBackupAfterRepair(String former) {
+    assertThat(site.get(() -> site.client().findingCodes())).contains("BackupFailed");
+    administrator.repair();
+    timeline.runUntilCalm();
+    assertThat(backups().list())
+        .singleElement()
+        .matches(it -> it.good() && !it.id().equals(former));
+  }
+
+  @Test
+  void aFailedBackupIsMadeAgainBeforeItIsDeleted() {
+    site.movers.targetDown = true;
+    site.movers.targetRefuses = true;
+    var request =
+        new Backups.Request(
+            "monday",
+            ModelSite.TARGET,
+            List.of(site.record(volume)),
+            "",
+            BackupRecord.Options.DEFAULT);
+    String id = site.get(() -> backups().create(request)).getFirst().id();
+    var _ = site.awaitBackup(id, it -> it.phase() == BackupRecord.Phase.FAILED);
+    site.movers.targetDown = false;
+    assertOneNewBackupAfterRepair(id);
+  }
+
+  @Test
+  void aDamagedBackupIsMadeAgainBeforeItIsDeleted() {
+    BackupRecord backup = site.backUp(volume);
+    target.damaged.add(backup.id());
+    site.call(() -> backups().verify(backup));
+    var _ = site.awaitBackup(backup.id(), BackupRecord::damaged);
+    assertOneNewBackupAfterRepair(backup.id());
+  }
+
+  @Test
+  void aRetryTakesTheSnapshotThatTheLastRunMissed() {
+    site.call(() -> site.client().schedule("monthly", "0 3 2 * *", 3));
+    site.world.nodes.values().forEach(it -> it.overMemoryBudget = true);
+    timeline.run(Duration.ofDays(3));
+    site.world.nodes.values().forEach(it -> it.overMemoryBudget = false);
+    timeline.runUntilCalm();
+    assertThat(site.get(() -> site.client().findingCodes())).contains("ScheduleFailed");
+    assertThat(ModelSite.snapshots(site.record(volume))).isEmpty();
+
+    administrator.repair();
+    assertThat(ModelSite.snapshots(site.record(volume))).hasSize(1);
+    site.call(() -> new Schedules(site.backups()).retry("monthly"));
+    timeline.run(Duration.ofDays(3));
+    assertThat(ModelSite.snapshots(site.record(volume))).hasSize(1);
+  }
+}
