@@ -177,7 +177,7 @@ spec:
                   description: "rewind, replace, restore or branch."
                   type: string
                 conditions:
-                  description: Finished is True after any outcome. Succeeded is Unknown until then.
+                  description: Finished is True after any outcome. Succeeded is True or False once the outcome is known.
                   items:
                     properties:
                       lastTransitionTime:
@@ -204,7 +204,7 @@ spec:
                   description: "Its ID for ashlar operation get and cancel, if it has one."
                   type: string
                 phase:
-                  description: "Pending, Running, Succeeded, Failed or Skipped."
+                  description: "Pending, Running, Succeeded, Failed, Cancelled, Skipped or OutcomeUnknown."
                   type: string
                 undo:
                   description: The command that reverses it.

@@ -5,14 +5,18 @@ import io.ashlar.controller.api.ClusterStatus;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.BackupLoops;
 import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.failover.Fencer;
 import io.ashlar.controller.http.ControllerMetrics;
+import io.ashlar.controller.internal.declared.ClaimScheduleReconciler;
+import io.ashlar.controller.internal.declared.OperationReconciler;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.operation.StallDetector;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.request.VolumeWatch;
+import io.ashlar.controller.internal.resource.DeclaredResources;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
@@ -53,6 +57,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -187,9 +192,31 @@ final class ControlPlane {
             Optional.of(backups),
             tasks.unguarded()::overdue,
             tasks.fileSystems()::overdue);
+    backend.resources().ifPresent(it -> startDeclared(it, store, claims.orElseThrow()));
     reportDependencies();
     reportStalls(claims);
     backend.orchestrator().map(Orchestrator::machines).ifPresent(this::reportRegistrations);
+  }
+
+  private void startDeclared(DeclaredResources resources, ClusterStore store, Claims claims) {
+    Periodic periodic = parts.add(new Periodic(platform));
+    BiConsumer<String, Runnable> asLeader =
+        (name, step) ->
+            periodic.every(
+                TICK.multipliedBy(2),
+                name,
+                () -> {
+                  if (leader.leads() && backups.catalog().isLoaded()) {
+                    step.run();
+                  }
+                });
+    asLeader.accept(
+        "declared-operations", new OperationReconciler(resources, store, backups, claims)::step);
+    asLeader.accept(
+        "claim-schedules",
+        new ClaimScheduleReconciler(
+                resources, new Schedules(backups), backups.catalog().schedules, cluster.platform())
+            ::step);
   }
 
   private void reportStalls(Optional<Claims> claims) {

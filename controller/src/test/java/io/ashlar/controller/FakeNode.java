@@ -8,6 +8,7 @@ import io.ashlar.control.v1.DeleteReplicaReply;
 import io.ashlar.control.v1.DeleteReplicaRequest;
 import io.ashlar.control.v1.FenceReply;
 import io.ashlar.control.v1.FenceRequest;
+import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.HoldAnswersReply;
 import io.ashlar.control.v1.HoldAnswersRequest;
@@ -28,6 +29,7 @@ import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ResizeReply;
 import io.ashlar.control.v1.ResizeRequest;
 import io.ashlar.control.v1.ResyncProgress;
+import io.ashlar.control.v1.StoreAge;
 import io.ashlar.control.v1.SyncReply;
 import io.ashlar.control.v1.SyncRequest;
 import io.ashlar.control.v1.TakeSnapshotReply;
@@ -166,6 +168,11 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
     return fenceCalls.get();
   }
 
+  /** Whether it reports the metadata store's age back, as a daemon does. */
+  public volatile boolean witnessesStoreAge;
+
+  private volatile StoreAge storeAge = StoreAge.getDefaultInstance();
+
   /** Runs when the controller has it write back a page cache; may throw. */
   public void onSync(Runnable next) {
     syncHook = next;
@@ -240,7 +247,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
       return;
     }
     try {
-      boolean again =
+      HeartbeatReply reply =
           NodesGrpc.newBlockingStub(controller)
               .withDeadlineAfter(1, TimeUnit.SECONDS)
               .heartbeat(
@@ -248,9 +255,12 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
                       .setNodeId(id)
                       .setInstance(7)
                       .addPools(pool())
-                      .build())
-              .getRegister();
-      if (again) {
+                      .setStoreAge(storeAge)
+                      .build());
+      if (witnessesStoreAge) {
+        storeAge = reply.getStoreAge();
+      }
+      if (reply.getRegister()) {
         register();
       }
     } catch (StatusRuntimeException away) {

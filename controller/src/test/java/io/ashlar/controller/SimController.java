@@ -5,6 +5,7 @@ import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.ports.Platform;
+import io.ashlar.controller.internal.resource.DeclaredResources;
 import io.ashlar.controller.internal.status.Status;
 import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.internal.volume.ClaimSource;
@@ -39,9 +40,10 @@ public final class SimController {
       NodeChannels channels,
       Duration replaceGrace,
       Optional<ClaimObjects> claimObjects,
-      BackupEnvironment environment) {
+      BackupEnvironment environment,
+      Optional<DeclaredResources> resources) {
     Backend backend =
-        new SimBackend(store, election, Optional.of(orchestrator), claimObjects, environment);
+        new SimBackend(store, election, Optional.of(orchestrator), claimObjects, environment, resources);
     plane =
         new ControlPlane(
             config(name, replaceGrace),
@@ -76,7 +78,8 @@ public final class SimController {
       LeaderElection election,
       Optional<Orchestrator> orchestrator,
       Optional<ClaimObjects> claimObjects,
-      BackupEnvironment backupEnvironment)
+      BackupEnvironment backupEnvironment,
+      Optional<DeclaredResources> resources)
       implements Backend {
     @Override
     public ClaimSource claims() {

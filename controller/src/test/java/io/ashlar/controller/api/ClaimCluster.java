@@ -3,6 +3,7 @@ package io.ashlar.controller.api;
 import static io.ashlar.testing.Eventually.await;
 
 import io.ashlar.controller.FakeMover;
+import io.ashlar.controller.FakeNode;
 import io.ashlar.controller.csi.CsiRequests;
 import io.ashlar.controller.store.kubernetes.InstalledChart;
 import io.ashlar.csi.v1.CreateVolumeRequest;
@@ -25,12 +26,14 @@ final class ClaimCluster implements AutoCloseable {
   final FakeMover mover;
   private int volumes;
 
-  ClaimCluster(Path folder) throws Exception {
-    chart = new InstalledChart(folder);
+  ClaimCluster(Path folder, String... serverOptions) throws Exception {
+    chart = new InstalledChart(folder, serverOptions);
     try {
       api = new SecuredCluster(folder, Optional.of(chart.controller));
       chart.create("default", "apiVersion: v1\nkind: Node\nmetadata: {name: node-1}");
-      mover = api.cluster.addNode("node-1", 64).enableMover();
+      FakeNode node = api.cluster.addNode("node-1", 64);
+      node.witnessesStoreAge = true;
+      mover = node.enableMover();
       api.awaitFeatureLevel();
       await(
           () ->

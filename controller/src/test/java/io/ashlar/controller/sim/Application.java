@@ -48,6 +48,7 @@ final class Application {
   private final String group;
   private final VolumeId deleted;
   private final BackupRecord backup;
+  private final DeclaredVerbs declared;
 
   /** In a healthy cluster. */
   Application(ModelSite site, Timeline timeline) {
@@ -71,6 +72,7 @@ final class Application {
     }
     site.await("the pods", () -> site.workloads.pods.stream().allMatch(it -> it.running));
     volumes.forEach(site::writeMounted);
+    declared = new DeclaredVerbs(site, claims, group, deleted);
     checks = new OperationChecks(site, deleted);
   }
 
@@ -180,6 +182,7 @@ final class Application {
                           site.workloads)
                       .begin(backup, new ClaimName(ModelSite.NAMESPACE, claim), "");
           case CANCEL -> () -> cancelAny();
+          case DECLARE -> declared::act;
           case MIGRATE ->
               () ->
                   site.workloads.migrations.add(
@@ -342,6 +345,7 @@ final class Application {
 
   /** Ends what lasts until its user ends it. Where that is refused, the volume is deleted. */
   void withdraw(Administrator administrator) {
+    declared.withdraw();
     site.workloads.migrations.clear();
     site.movers.lacksKeys = false;
     stopDrills();

@@ -4,6 +4,7 @@ import io.ashlar.control.v1.FileQuery;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.backup.internal.ClaimClass;
 import io.ashlar.controller.backup.internal.HookPods;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
@@ -179,7 +180,13 @@ final class BackupEpisodes {
 
     @Override
     public List<VolumeId> claimedVolumes(String namespace, String selector) {
-      throw new Violation("selectors are not modelled");
+      Violation.require(selector.isEmpty(), "selectors are not modelled");
+      return own.workloads.claimedVolumes(namespace, selector);
+    }
+
+    @Override
+    public ClaimClass claimClass(ClaimClass.Request request) {
+      return own.workloads.claimClass(request);
     }
 
     @Override

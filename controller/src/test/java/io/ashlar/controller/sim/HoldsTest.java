@@ -127,6 +127,7 @@ final class HoldsTest {
     assertThat(site.reports("StandbyStuck", standby)).isFalse();
     site.delete(first);
     BackupRecord newer = site.backUp(claim("db", Map.of()));
+    timeline.runUntilCalm();
     assertThat(site.reports("StandbyStuck", standby)).isTrue();
     site.call(() -> site.restores().promote(site.record(standby), Restores.Promotion.LATEST));
     site.await("a refusal", () -> RestoreChanges.hasFailed(site.record(standby)));

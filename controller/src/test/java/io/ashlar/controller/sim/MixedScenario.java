@@ -95,6 +95,7 @@ final class MixedScenario {
         Map.entry("rewinds", () -> claim().rewind()),
         Map.entry("rollbacks", this::rollBack),
         Map.entry("overlaps", () -> new OverlapEpisode(west, timeline).run()),
+        Map.entry("resources", () -> new DeclaredEpisode(west, timeline).run()),
         Map.entry("copies", this::copy),
         Map.entry("clones", () -> claim().cloneTwice()),
         Map.entry("linked_clones", () -> linked.create(claim().volume)),

@@ -4,6 +4,7 @@ import io.ashlar.controller.SimController;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.StandaloneEnvironment;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.resource.DeclaredResources;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.orchestrator.Orchestrator;
@@ -29,6 +30,7 @@ final class ModelControllers {
   NodeChannels channels = _ -> Optional.empty();
   Supplier<Orchestrator> orchestrator;
   Optional<ClaimObjects> claimObjects = Optional.empty();
+  Optional<DeclaredResources> resources = Optional.empty();
 
   private final World world;
   private final List<Slot> slots = new ArrayList<>();
@@ -120,7 +122,8 @@ final class ModelControllers {
               channels,
               replaceGrace,
               claimObjects,
-              environment);
+              environment,
+              resources);
     } catch (ClusterStore.StoreException failed) {
       slot.process.alive = false;
     }

@@ -48,6 +48,7 @@ final class ModelSite {
   final ModelMovers movers;
   final ModelClones clones;
   final ModelWorkloads workloads;
+  final ModelResources resources;
 
   /** When each token was written, in either cluster. */
   private final Map<Long, Long> writtenMillis;
@@ -72,6 +73,8 @@ final class ModelSite {
     clones = new ModelClones(world);
     workloads = new ModelWorkloads(world);
     world.controllers.claimObjects = Optional.of(workloads);
+    resources = new ModelResources(world);
+    world.controllers.resources = Optional.of(resources);
     world.controllers.channels = movers;
     world.controllers.agents = () -> clones;
   }

@@ -7,6 +7,7 @@ import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.request.Once;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
@@ -242,7 +243,7 @@ final class OperationsTest {
               () ->
                   site.services()
                       .replacements()
-                      .begin(volume, site.record(spare), ModelWorkloads.template("spare"));
+                      .begin(volume, site.record(spare), ModelWorkloads.template("spare"), Once.UNCONDITIONAL);
           case DEMOTE -> () -> site.restores().demote(List.of(volume), ModelSite.TARGET, "");
           case DELETE -> () -> site.client().delete(id);
         };

@@ -16,6 +16,8 @@ enum Verb {
   REPLACE_FROM_TRASH,
   REPLACE_FROM_BACKUP,
   CANCEL,
+  /** Applies a rewind or a replacement as a resource, or creates that again. */
+  DECLARE,
   MIGRATE,
   BACKUP,
   VERIFY,
@@ -42,7 +44,8 @@ enum Verb {
           GROUP_REWIND,
           REPLACE_FROM_TRASH,
           REPLACE_FROM_TRASH,
-          REPLACE_FROM_BACKUP);
+          REPLACE_FROM_BACKUP,
+          DECLARE);
 
   static List<Verb> starting(Operation.Kind kind) {
     return Stream.of(values()).filter(it -> it.starts().equals(Optional.of(kind))).toList();
@@ -50,7 +53,7 @@ enum Verb {
 
   Optional<Operation.Kind> starts() {
     return switch (this) {
-      case CANCEL, PROMOTE, SWITCHOVER, DRAIN -> Optional.empty();
+      case CANCEL, DECLARE, PROMOTE, SWITCHOVER, DRAIN -> Optional.empty();
       case GROUP_REWIND, UNSAVED_REWIND -> Optional.of(Operation.Kind.REWIND);
       case REPLACE_FROM_TRASH, REPLACE_FROM_BACKUP -> Optional.of(Operation.Kind.REPLACE);
       case KEYLESS_ROLLBACK -> Optional.of(Operation.Kind.ROLLBACK);

@@ -48,6 +48,9 @@ final class StoredSchemaTest {
     describe("features", FeatureRecord.class, lines);
     describe(
         "key-copies", Class.forName("io.ashlar.controller.keys.internal.KeyCopies$Saved"), lines);
+    String declared = "io.ashlar.controller.internal.declared.";
+    describe("operation", Class.forName(declared + "Receipt"), lines);
+    describe("operation-horizon", Class.forName(declared + "Receipts$Horizon"), lines);
     describe("revocations", Revocations.class, lines);
     describe("defaults", Class.forName("io.ashlar.controller.StoredDefaults"), lines);
     describe("trust", Class.forName("io.ashlar.controller.StoredTrust"), lines);

@@ -97,6 +97,8 @@ public enum Feature {
   FORMER_NAMES(5),
   /** A standby follows its source's claim to another volume. */
   STANDBY_FOLLOWS_CLAIM(5),
+  /** The cluster keeps receipts of the operations that resources request. */
+  DECLARED_OPERATIONS(5),
   /** A running job of the data mover can get new credentials. */
   CREDENTIAL_RENEWAL(5),
   /** Azure targets can use the node daemons' workload identity. */

@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.branch;
 
+import com.google.common.collect.Range;
 import io.ashlar.controller.internal.clone.CloneModes;
 import io.ashlar.controller.internal.parameter.ParameterLocks;
 import io.ashlar.controller.internal.ports.ClaimObjects;
@@ -27,6 +28,8 @@ import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.Durations;
+import io.ashlar.model.ParameterType;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
 import java.time.Duration;
@@ -52,6 +55,8 @@ public final class BranchService {
 
   private static final String NAME_PREFIX = "branch-";
   private static final int CLAIMS_MAX = 64;
+  private static final Duration LIFETIME_MIN = Duration.ofMinutes(1);
+  private static final Duration LIFETIME_MAX = Duration.ofDays(3650);
 
   /** After this time, an unused snapshot from an interrupted request no longer counts as now. */
   private static final Duration SNAPSHOT_AGE_MAX = Duration.ofMinutes(1);
@@ -108,6 +113,18 @@ public final class BranchService {
   public static boolean isBranch(VolumeRecord volume) {
     return (volume.source().isPresent() && volume.spec().name().startsWith(NAME_PREFIX))
         || VolumeHistory.formerNames(volume).stream().anyMatch(it -> it.startsWith(NAME_PREFIX));
+  }
+
+  /** Parses a request's expiry. */
+  public static Duration lifetime(String text) {
+    return ParameterType.DURATION
+        .canonical(text)
+        .map(Durations::parse)
+        .filter(Range.closed(LIFETIME_MIN, LIFETIME_MAX))
+        .orElseThrow(
+            () ->
+                Checks.invalid(
+                    "invalid expiry '%s': expected a time from 1m to 3650d, such as 12h", text));
   }
 
   public Result create(Request request, Deadline deadline) {

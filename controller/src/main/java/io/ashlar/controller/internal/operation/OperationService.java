@@ -107,11 +107,11 @@ public record OperationService(
 
   /** The one that a request has just written to this record. */
   public Operation begun(VolumeRecord volume, Kind kind) {
-    return recorded(Visibility.ALL)
-        .of(volume)
-        .filter(it -> it.kind() == kind)
-        .findFirst()
-        .orElseThrow();
+    return recordedIn(volume, kind).orElseThrow();
+  }
+
+  public Optional<Operation> recordedIn(VolumeRecord volume, Kind kind) {
+    return recorded(Visibility.ALL).of(volume).filter(it -> it.kind() == kind).findFirst();
   }
 
   /** Adds what only nodes and the orchestrator know. Blocks. */

@@ -3,6 +3,7 @@ package io.ashlar.controller.internal.restore;
 import io.ashlar.controller.internal.parameter.Parameters;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.request.Once;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.rewind.VolumeHolds;
 import io.ashlar.controller.internal.tenancy.DataAccess;
@@ -105,7 +106,7 @@ public record ReplaceService(
    * @param incoming in the trash, or without a claim
    * @param after has its CSI source
    */
-  public VolumeRecord begin(VolumeRecord displaced, VolumeRecord incoming, ClaimTemplate after) {
+  public VolumeRecord begin(VolumeRecord displaced, VolumeRecord incoming, ClaimTemplate after, Once once) {
     if (joins(displaced, incoming)) {
       return displaced;
     }
@@ -129,7 +130,7 @@ public record ReplaceService(
     Replacement wanted =
         new Replacement(
             Replacement.Phase.WAITING,
-            now,
+            admit(displaced, once),
             now,
             displaced.id(),
             incoming.id(),
@@ -150,8 +151,16 @@ public record ReplaceService(
             throw VolumeRecords.notFound(it.spec().name());
           }
           Exclusion.require(it, Exclusion.Request.REPLACE);
+          var _ = admit(it, once);
           return it.withReplacement(Optional.of(wanted));
         });
+  }
+
+  long admit(VolumeRecord displaced, Once once) {
+    return once.admit(
+        displaced.id(),
+        displaced.replacement().map(Replacement::requestedMillis),
+        cluster.platform().epochMillis());
   }
 
   private static boolean joins(VolumeRecord displaced, VolumeRecord incoming) {

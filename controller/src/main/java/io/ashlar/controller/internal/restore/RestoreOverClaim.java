@@ -3,6 +3,7 @@ package io.ashlar.controller.internal.restore;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.internal.ClaimClass;
+import io.ashlar.controller.internal.request.Once;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.internal.volume.SizeRange;
@@ -33,6 +34,11 @@ public record RestoreOverClaim(
    * Returns the displaced volume. Repeating it joins the operation, or resumes a failed download.
    */
   public VolumeRecord begin(BackupRecord backup, ClaimName claim, String keySecret) {
+    return begin(backup, claim, keySecret, Once.UNCONDITIONAL);
+  }
+
+  /** The same, if {@code once} admits it for the displaced volume. */
+  public VolumeRecord begin(BackupRecord backup, ClaimName claim, String keySecret, Once once) {
     VolumeRecord displaced = replacements.volumeOf(claim);
     String name = volumeName(backup, displaced);
     if (Replacement.unfinished(displaced)
@@ -41,6 +47,8 @@ public record RestoreOverClaim(
         .equals(Optional.of(VolumeKeys.ofName(name)))) {
       return displaced;
     }
+    // Also now, so that a refusal leaves no new volume behind.
+    var _ = replacements.admit(displaced, once);
     String fileSystem = backup.manifest().volume().fileSystem();
     List<VolumeUse> uses = displaced.spec().uses();
     VolumeUse use =
@@ -73,7 +81,7 @@ public record RestoreOverClaim(
     return replacements.begin(
         displaced,
         restores.create(VolumeRequest.of(name, size, use, parameters), backup, false, keySecret),
-        chosen.template());
+        chosen.template(), once);
   }
 
   /** Skips volumes that have been used since their restore, and no longer hold the backup. */

@@ -3,6 +3,7 @@ package io.ashlar.controller.internal.restore;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.Once;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.internal.tenancy.DataAccess;
@@ -112,6 +113,11 @@ public final class TrashService {
    * displaced volume.
    */
   public VolumeRecord replace(String volumeId, Optional<String> as) {
+    return replace(volumeId, as, Once.UNCONDITIONAL);
+  }
+
+  /** The same, if {@code once} admits it for the displaced volume. */
+  public VolumeRecord replace(String volumeId, Optional<String> as, Once once) {
     VolumeRecord volume = trashed(volumeId);
     ClaimTemplate claim =
         claimFor(volume, as)
@@ -122,7 +128,7 @@ public final class TrashService {
                         volume.spec().name()));
     ReplaceService replacements = new ReplaceService(cluster, records, claims);
     return replacements.begin(
-        replacements.volumeOf(new ClaimName(claim.namespace(), claim.name())), volume, claim);
+        replacements.volumeOf(new ClaimName(claim.namespace(), claim.name())), volume, claim, once);
   }
 
   private VolumeRecord trashed(String volumeId) {

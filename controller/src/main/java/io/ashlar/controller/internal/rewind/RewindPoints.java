@@ -213,6 +213,10 @@ public final class RewindPoints {
     return time;
   }
 
+  public static boolean isAge(String text) {
+    return timestamp(text).isEmpty() && time(text, Instant.EPOCH).isPresent();
+  }
+
   static Optional<Instant> time(String text, Instant now) {
     String age = text.strip().toLowerCase(Locale.ROOT).replaceFirst("ago$", "").replace(" ", "");
     for (Map.Entry<String, String> unit : UNITS.entrySet()) {

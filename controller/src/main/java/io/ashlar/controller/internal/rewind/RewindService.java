@@ -7,6 +7,7 @@ import io.ashlar.controller.internal.parameter.Parameters;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.Once;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.tenancy.DataAccess;
@@ -173,6 +174,11 @@ public final class RewindService {
    * snapshot, and replaces one to another that is rolling back.
    */
   public VolumeRecord begin(List<String> volumeIds, String to, boolean safetySnapshot) {
+    return begin(volumeIds, to, safetySnapshot, Once.UNCONDITIONAL);
+  }
+
+  /** The same, if {@code once} admits it for the first volume. */
+  public VolumeRecord begin(List<String> volumeIds, String to, boolean safetySnapshot, Once once) {
     int level =
         Set.copyOf(volumeIds).size() > 1 ? Feature.GROUP_REWINDS.level() : Feature.REWINDS.level();
     if (!cluster.volumes().allowsLevel(level)) {
@@ -211,7 +217,7 @@ public final class RewindService {
                         it,
                         snapshot,
                         ids,
-                        Rewind.to(snapshot, safetySnapshot, group, now().toEpochMilli())));
+                        Rewind.to(snapshot, safetySnapshot, group, once.admit(it.id(), it.rewind().map(Rewind::requestedMillis), now().toEpochMilli()))));
     targets.stream().skip(1).forEach(it -> enlist(it, first.rewind().orElseThrow(), ids));
     return first;
   }

@@ -16,6 +16,7 @@ import io.ashlar.controller.store.ClusterStore.Subscription;
 import io.ashlar.controller.store.kubernetes.Informers;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -80,15 +81,18 @@ public final class WatchedResources implements DeclaredResources, AutoCloseable 
     private void start() {
       resources.clear();
       var all = client.genericKubernetesResources(context(kind));
+      var everywhere = kind.namespaced() ? all.inAnyNamespace() : all;
       try {
+        // An informer would log a stack trace at every attempt.
+        var _ = everywhere.list(new ListOptionsBuilder().withLimit(1L).build());
         subscription =
             Optional.of(
                 Informers.start(
                     client,
-                    kind.namespaced() ? all.inAnyNamespace() : all,
+everywhere,
                     this::put,
                     resources::remove));
-      } catch (StoreException failed) {
+      } catch (StoreException | KubernetesClientException failed) {
         if (failedNanos.isEmpty()) {
           log.warn(
               "{} resources are ignored until they can be listed. If the definition is missing,"

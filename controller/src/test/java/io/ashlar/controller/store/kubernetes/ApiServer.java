@@ -28,10 +28,12 @@ final class ApiServer implements AutoCloseable {
   private final Path folder;
   private final EtcdServers etcd;
   private final int port;
+  private final List<String> extraOptions;
   private Process apiServer;
   private final List<KubernetesClient> clients = new ArrayList<>();
 
-  ApiServer(Path folder) throws Exception {
+  ApiServer(Path folder, String... extraOptions) throws Exception {
+    this.extraOptions = List.of(extraOptions);
     this.folder = folder;
     writeKeys();
     this.etcd = new EtcdServers(folder, 1);
@@ -56,6 +58,7 @@ final class ApiServer implements AutoCloseable {
   private Process run(String program, String... options) throws IOException {
     List<String> command = new ArrayList<>(List.of(EtcdServers.program(program).toString()));
     command.addAll(List.of(options));
+    command.addAll(extraOptions);
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(new File(folder + "/" + program + ".log")))

@@ -24,8 +24,8 @@ public final class InstalledChart implements AutoCloseable {
 
   private final ApiServer server;
 
-  public InstalledChart(Path folder) throws Exception {
-    server = new ApiServer(folder);
+  public InstalledChart(Path folder, String... serverOptions) throws Exception {
+    server = new ApiServer(folder, serverOptions);
     admin = server.client();
     try {
       admin
@@ -79,6 +79,11 @@ public final class InstalledChart implements AutoCloseable {
         .resourceList(yaml)
         .items()
         .forEach(it -> admin.resource(it).inNamespace(namespace).create());
+  }
+
+  /** Closed with the server. */
+  public KubernetesClient clientOf(String namespace, String account) {
+    return server.client(token(namespace, account));
   }
 
   public String token(String namespace, String account) {

@@ -5,8 +5,10 @@ import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.history.HeldPoint;
+import io.ashlar.controller.internal.schedule.ClaimScheduleNames;
 import io.ashlar.controller.internal.schedule.DrillState;
 import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
@@ -153,8 +155,13 @@ public record SchedulesResource(Schedules schedules) implements Resource {
   }
 
   private void put(Context exchange) {
-    ScheduleJson saved =
-        json(schedules.put(exchange.pathParam("name"), Json.read(exchange, ScheduleSpec.class)));
+    String name = exchange.pathParam("name");
+    ScheduleSpec spec = Json.read(exchange, ScheduleSpec.class);
+    requireUnmanaged(name, spec);
+    schedules.list().stream()
+        .filter(it -> it.key().equals(name))
+        .forEach(it -> requireUnmanaged(name, it.value().spec()));
+    ScheduleJson saved = json(schedules.put(name, spec));
     Json.respond(
         exchange,
         200,
@@ -163,8 +170,22 @@ public record SchedulesResource(Schedules schedules) implements Resource {
   }
 
   private void delete(Context exchange) {
-    schedules.delete(exchange.pathParam("name"));
+    String name = exchange.pathParam("name");
+    requireUnmanaged(name, schedules.get(name).value().spec());
+    schedules.delete(name);
     exchange.status(204);
+  }
+
+  /** The leader would undo the change within seconds. */
+  private static void requireUnmanaged(String name, ScheduleSpec spec) {
+    if (ClaimScheduleNames.isManaged(name, spec)) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "schedule '%s' follows a resource: change or delete that one, which 'kubectl -n %s get"
+              + " ashlarclaimschedules' lists",
+          name,
+          spec.namespace());
+    }
   }
 
   private ScheduleJson json(Versioned<ScheduleRecord> stored) {

@@ -1,6 +1,5 @@
 package io.ashlar.controller.api.internal.volume;
 
-import com.google.common.collect.Range;
 import io.ashlar.controller.api.internal.ApiServices;
 import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.AuditLog;
@@ -11,8 +10,6 @@ import io.ashlar.controller.internal.branch.BranchService;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.tenancy.DataRoute;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.model.Durations;
-import io.ashlar.model.ParameterType;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.time.Duration;
@@ -25,9 +22,6 @@ import java.util.stream.Stream;
 
 /** {@code /branches}; branches.yaml says what the fields mean. */
 public record BranchesResource(ApiServices context) implements Resource {
-  private static final Duration LIFETIME_MIN = Duration.ofMinutes(1);
-  private static final Duration LIFETIME_MAX = Duration.ofDays(3650);
-
   private record NewBranch(
       String namespace,
       List<String> claims,
@@ -55,7 +49,7 @@ public record BranchesResource(ApiServices context) implements Resource {
     NewBranch wanted = Json.read(exchange, NewBranch.class);
     String into = namespace("into", wanted.into());
     Optional<Duration> lifetime =
-        Optional.ofNullable(wanted.expiresIn()).map(BranchesResource::lifetime);
+        Optional.ofNullable(wanted.expiresIn()).map(BranchService::lifetime);
     Scope scope = Scope.of(exchange);
     List<VolumeRecord> sources = sources(scope, wanted);
     sources.forEach(it -> scope.authorize(DataRoute.BRANCH, it, into));
@@ -121,16 +115,5 @@ public record BranchesResource(ApiServices context) implements Resource {
       throw Checks.invalid("'%s' must be the name of a namespace", field);
     }
     return value;
-  }
-
-  private static Duration lifetime(String text) {
-    return ParameterType.DURATION
-        .canonical(text)
-        .map(Durations::parse)
-        .filter(Range.closed(LIFETIME_MIN, LIFETIME_MAX))
-        .orElseThrow(
-            () ->
-                Checks.invalid(
-                    "invalid expiry '%s': expected a time from 1m to 3650d, such as 12h", text));
   }
 }
