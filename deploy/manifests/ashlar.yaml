@@ -60,7 +60,6 @@ spec:
                   type: object
                   description: for the controllers only
                   x-kubernetes-preserve-unknown-fields: true
-
 ---
 # Source: ashlar/crds/ashlarbackuptargets.yaml
 # A bucket or directory for backups. Administrators write the spec.
@@ -126,7 +125,156 @@ spec:
                   type: object
                   description: for the controllers only
                   x-kubernetes-preserve-unknown-fields: true
-
+---
+# Source: ashlar/crds/ashlarclaimschedules.yaml
+# Generated from the Java types: run ResourceDefinitionsTest with -Dashlar.updateDocs=true.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: ashlarclaimschedules.ashlar.io
+  annotations:
+    ashlar.io/definition-revision: "1"
+spec:
+  group: ashlar.io
+  scope: Namespaced
+  names:
+    kind: AshlarClaimSchedule
+    listKind: AshlarClaimScheduleList
+    plural: ashlarclaimschedules
+    singular: ashlarclaimschedule
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - name: Cron
+          type: string
+          jsonPath: .spec.cron
+        - name: Target
+          type: string
+          jsonPath: .spec.target
+        - name: Ready
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
+        - name: Last
+          type: date
+          jsonPath: .status.lastRun
+        - name: Message
+          type: string
+          jsonPath: .status.message
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: "Recurring snapshots or backups of the claims in its namespace, within the limits of the schedule policies."
+          required:
+            - spec
+          properties:
+            spec:
+              properties:
+                cron:
+                  description: "Five fields, a macro such as @daily, or @every 10m."
+                  maxLength: 256
+                  type: string
+                expireDeleted:
+                  description: "Deletes the snapshots or backups of a deleted claim after this time, such as 30d."
+                  maxLength: 32
+                  type: string
+                group:
+                  description: Takes all selected claims at one instant.
+                  type: boolean
+                keep:
+                  description: "How many of the newest runs to keep. Default: 7."
+                  maximum: 900.0
+                  minimum: 1.0
+                  type: integer
+                keepDaily:
+                  description: The same for days.
+                  maximum: 899.0
+                  minimum: 0.0
+                  type: integer
+                keepHourly:
+                  description: Also keeps the newest run of each of this many hours.
+                  maximum: 899.0
+                  minimum: 0.0
+                  type: integer
+                keepMonthly:
+                  description: The same for months.
+                  maximum: 899.0
+                  minimum: 0.0
+                  type: integer
+                keepWeekly:
+                  description: The same for weeks.
+                  maximum: 899.0
+                  minimum: 0.0
+                  type: integer
+                selector:
+                  description: "Selects claims by label, as kubectl -l does. Default: all claims of the namespace."
+                  maxLength: 1024
+                  type: string
+                skipUnchanged:
+                  description: Keeps no snapshot that equals the previous one.
+                  type: boolean
+                suspend:
+                  description: Neither creates nor deletes anything.
+                  type: boolean
+                target:
+                  description: "A backup target that a policy allows for this namespace. Without one, the schedule takes snapshots."
+                  maxLength: 63
+                  minLength: 1
+                  type: string
+                timeZone:
+                  description: "Default: UTC."
+                  maxLength: 64
+                  type: string
+              required:
+                - cron
+              type: object
+              x-kubernetes-validations:
+                - message: "cron must be five fields, a macro such as @daily, or an interval such as @every 10m"
+                  rule: "self.cron.matches('^ *(@[a-zA-Z]+|@every [1-9][0-9]*[smh]|[^ @]+( +[^ ]+){4}) *$')"
+                - message: skipUnchanged applies only to snapshots that are not of a group
+                  rule: '!(has(self.skipUnchanged) && self.skipUnchanged) || !(has(self.target) || (has(self.group) && self.group))'
+            status:
+              properties:
+                conditions:
+                  description: Ready is True while this spec is in effect.
+                  items:
+                    properties:
+                      lastTransitionTime:
+                        type: string
+                      message:
+                        type: string
+                      observedGeneration:
+                        type: integer
+                      reason:
+                        type: string
+                      status:
+                        type: string
+                      type:
+                        type: string
+                    required:
+                      - status
+                      - type
+                    type: object
+                  type: array
+                lastRun:
+                  description: When it last ran.
+                  type: string
+                message:
+                  description: "Why the spec was refused, or what went wrong in the last run."
+                  type: string
+                nextRun:
+                  description: When it runs next.
+                  type: string
+                schedule:
+                  description: "Its name in ashlar schedule list, with which its snapshots and backups begin."
+                  type: string
+              type: object
+      subresources:
+        status: {}
 ---
 # Source: ashlar/crds/ashlarclusters.yaml
 # What there is once in a cluster, its id.
@@ -162,7 +310,6 @@ spec:
                   type: object
                   description: for the controllers only
                   x-kubernetes-preserve-unknown-fields: true
-
 ---
 # Source: ashlar/crds/ashlarcontrollers.yaml
 # Controllers that are there, and where they listen.
@@ -198,7 +345,6 @@ spec:
                   type: object
                   description: for the controllers only
                   x-kubernetes-preserve-unknown-fields: true
-
 ---
 # Source: ashlar/crds/ashlargraves.yaml
 # Replicas that nobody owns any more and that have yet to be deleted on their nodes.
@@ -234,7 +380,6 @@ spec:
                   type: object
                   description: for the controllers only
                   x-kubernetes-preserve-unknown-fields: true
-
 ---
 # Source: ashlar/crds/ashlarnodes.yaml
 # Records of nodes, as they last registered.
@@ -276,7 +421,298 @@ spec:
                   type: object
                   description: for the controllers only
                   x-kubernetes-preserve-unknown-fields: true
-
+---
+# Source: ashlar/crds/ashlaroperations.yaml
+# Generated from the Java types: run ResourceDefinitionsTest with -Dashlar.updateDocs=true.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: ashlaroperations.ashlar.io
+  annotations:
+    ashlar.io/definition-revision: "1"
+spec:
+  group: ashlar.io
+  scope: Namespaced
+  names:
+    kind: AshlarOperation
+    listKind: AshlarOperationList
+    plural: ashlaroperations
+    singular: ashlaroperation
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - name: Action
+          type: string
+          jsonPath: .status.action
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Message
+          type: string
+          jsonPath: .status.message
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: "A rewind, replacement, restore or branch of claims in its namespace. It runs at most once, however often it is applied."
+          required:
+            - spec
+          properties:
+            spec:
+              properties:
+                branch:
+                  description: Clones claims from one instant into another namespace.
+                  properties:
+                    at:
+                      description: "A snapshot, or a time with its zone. Default: when the operation starts."
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                    claims:
+                      description: "Claims of this namespace. Default: all."
+                      items:
+                        type: string
+                      maxItems: 64
+                      minItems: 1
+                      type: array
+                    expiresIn:
+                      description: "Deletes the new claims after this time, from 1m to 3650d."
+                      maxLength: 32
+                      minLength: 1
+                      type: string
+                    into:
+                      description: The namespace that gets the claims. It must exist.
+                      maxLength: 63
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                      type: string
+                    selector:
+                      description: "Selects the claims by label instead, as kubectl -l does."
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                  required:
+                    - into
+                  type: object
+                  x-kubernetes-validations:
+                    - message: "give either claims or a selector, or neither for the whole namespace"
+                      rule: '!(has(self.claims) && has(self.selector))'
+                replace:
+                  description: "Puts other data under an existing claim, and restarts its pods. The former volume goes to the trash."
+                  properties:
+                    backup:
+                      description: The name or ID of a backup of this namespace.
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                    claim:
+                      description: An existing claim of this namespace.
+                      maxLength: 253
+                      pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                      type: string
+                    trashed:
+                      description: "The ID, name or former claim of a volume of this namespace in the trash."
+                      maxLength: 320
+                      minLength: 1
+                      type: string
+                  required:
+                    - claim
+                  type: object
+                  x-kubernetes-validations:
+                    - message: give either backup or trashed
+                      rule: has(self.backup) != has(self.trashed)
+                requestedAt:
+                  description: "When you wrote the request, such as 2026-03-01T14:30:00Z. Required. The operation starts only within 24 hours of this time. Never fill it in from a template."
+                  maxLength: 40
+                  type: string
+                restore:
+                  description: Creates a claim from a backup or from the trash.
+                  properties:
+                    backup:
+                      description: The name or ID of a backup of this namespace.
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                    claim:
+                      description: The claim to create in this namespace.
+                      maxLength: 253
+                      pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                      type: string
+                    storageClass:
+                      description: "The class of the new claim. Default: as for ashlar backup restore."
+                      maxLength: 253
+                      pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                      type: string
+                    trashed:
+                      description: "The ID, name or former claim of a volume of this namespace in the trash."
+                      maxLength: 320
+                      minLength: 1
+                      type: string
+                  required:
+                    - claim
+                  type: object
+                  x-kubernetes-validations:
+                    - message: give either backup or trashed
+                      rule: has(self.backup) != has(self.trashed)
+                    - message: storageClass applies only to a backup
+                      rule: has(self.backup) || !has(self.storageClass)
+                rewind:
+                  description: "Rewinds claims in place, and restarts their pods."
+                  properties:
+                    claims:
+                      description: Claims of this namespace. Several need a group snapshot.
+                      items:
+                        type: string
+                      maxItems: 64
+                      minItems: 1
+                      type: array
+                    safetySnapshot:
+                      description: "Whether a snapshot keeps the present data, so that the rewind can be undone. Default: true."
+                      type: boolean
+                    selector:
+                      description: "Selects the claims by label instead, as kubectl -l does."
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                    to:
+                      description: "A snapshot, or a time with its zone. An age such as 10m is refused."
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                  required:
+                    - to
+                  type: object
+                  x-kubernetes-validations:
+                    - message: give either claims or a selector
+                      rule: has(self.claims) != has(self.selector)
+              type: object
+              x-kubernetes-validations:
+                - message: "an operation cannot be changed: create another one"
+                  rule: self == oldSelf
+                - message: "give exactly one of rewind, replace, restore and branch"
+                  rule: "[has(self.rewind), has(self.replace), has(self.restore), has(self.branch)].exists_one(it, it)"
+                - message: "requestedAt must be the present time, as 'date -u +%FT%TZ' prints it. It keeps the operation from running twice"
+                  rule: "has(self.requestedAt) && self.requestedAt.matches('^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]{8,18}(Z|[-+][0-9]{2}:[0-9]{2})$')"
+            status:
+              properties:
+                action:
+                  description: "rewind, replace, restore or branch."
+                  type: string
+                conditions:
+                  description: Finished is True after any outcome. Succeeded is True or False once the outcome is known.
+                  items:
+                    properties:
+                      lastTransitionTime:
+                        type: string
+                      message:
+                        type: string
+                      observedGeneration:
+                        type: integer
+                      reason:
+                        type: string
+                      status:
+                        type: string
+                      type:
+                        type: string
+                    required:
+                      - status
+                      - type
+                    type: object
+                  type: array
+                message:
+                  description: "What it is doing or waiting for, or why it did not succeed."
+                  type: string
+                operation:
+                  description: "Its ID for ashlar operation get and cancel, if it has one."
+                  type: string
+                phase:
+                  description: "Pending, Running, Succeeded, Failed, Cancelled, Skipped or OutcomeUnknown."
+                  type: string
+                undo:
+                  description: The command that reverses it.
+                  type: string
+              type: object
+      subresources:
+        status: {}
+---
+# Source: ashlar/crds/ashlarschedulepolicies.yaml
+# Generated from the Java types: run ResourceDefinitionsTest with -Dashlar.updateDocs=true.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: ashlarschedulepolicies.ashlar.io
+  annotations:
+    ashlar.io/definition-revision: "1"
+spec:
+  group: ashlar.io
+  scope: Cluster
+  names:
+    kind: AshlarSchedulePolicy
+    listKind: AshlarSchedulePolicyList
+    plural: ashlarschedulepolicies
+    singular: ashlarschedulepolicy
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - name: Namespaces
+          type: string
+          jsonPath: .spec.namespaces
+        - name: Targets
+          type: string
+          jsonPath: .spec.targets
+        - name: Interval
+          type: string
+          jsonPath: .spec.minInterval
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: What the claim schedules of some namespaces may do. A schedule runs if one policy for its namespace allows all of it. A namespace without a policy gets the defaults.
+          required:
+            - spec
+          properties:
+            spec:
+              properties:
+                maxKeep:
+                  description: "The largest sum of keep and its tiers in one schedule. Default: 100."
+                  maximum: 900.0
+                  minimum: 1.0
+                  type: integer
+                maxSchedules:
+                  description: "How many schedules each namespace may have. Default: 5."
+                  maximum: 100.0
+                  minimum: 0.0
+                  type: integer
+                minInterval:
+                  description: "The shortest time between two runs. Default: 15m."
+                  maxLength: 8
+                  type: string
+                namespaces:
+                  description: The namespaces that it applies to. A trailing * matches any suffix.
+                  items:
+                    type: string
+                  maxItems: 1000
+                  minItems: 1
+                  type: array
+                targets:
+                  description: "The backup targets that they may use. Default: none."
+                  items:
+                    type: string
+                  maxItems: 100
+                  type: array
+              required:
+                - namespaces
+              type: object
+              x-kubernetes-validations:
+                - message: "minInterval must be a number with one of the units s, m, h and d, such as 15m"
+                  rule: "!has(self.minInterval) || self.minInterval.matches('^[1-9][0-9]{0,3}[smhd]$')"
 ---
 # Source: ashlar/crds/ashlarschedules.yaml
 # Recurring snapshots or backups. Administrators write the spec.
@@ -345,7 +781,6 @@ spec:
                   type: object
                   description: for the controllers only
                   x-kubernetes-preserve-unknown-fields: true
-
 ---
 # Source: ashlar/crds/ashlarvolumes.yaml
 # Records of volumes. The controllers write them, whole and by compare-and-set on resourceVersion; people read them.
@@ -444,7 +879,6 @@ spec:
                   type: object
                   description: membership and operations; for the controllers only
                   x-kubernetes-preserve-unknown-fields: true
-
 ---
 # Source: ashlar/templates/drain-guard.yaml
 # The highest priority that is not critical: a guard takes the next free place on a full node, and displaces no pod.
@@ -461,7 +895,6 @@ metadata:
 value: 1000000000
 preemptionPolicy: Never
 description: For Ashlar's drain guards only.
-
 ---
 # Source: ashlar/templates/quota.yaml
 # GKE admits pods of these priorities only where a quota covers them. It limits nothing.
@@ -480,7 +913,6 @@ spec:
   scopeSelector:
     matchExpressions:
       - {scopeName: PriorityClass, operator: In, values: [system-node-critical, system-cluster-critical]}
-
 ---
 # Source: ashlar/templates/controller.yaml
 apiVersion: policy/v1
@@ -497,7 +929,6 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
-
 ---
 # Source: ashlar/templates/drain-guard.yaml
 # The controller gives each guard a budget of its own. This one covers the guards of 0.2.0 until an upgrade has replaced
@@ -518,7 +949,6 @@ spec:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: drain-guard}
     matchExpressions:
       - {key: ashlar.io/drain-budget, operator: DoesNotExist}
-
 ---
 # Source: ashlar/templates/bench.yaml
 # For the Job of "kubectl ashlar bench", which runs as user 0. It has no rights in the API.
@@ -533,7 +963,6 @@ metadata:
     app.kubernetes.io/version: 0.5.0
     ashlar.io/supported-feature-level: "5"
 automountServiceAccountToken: false
-
 ---
 # Source: ashlar/templates/controller.yaml
 apiVersion: v1
@@ -546,7 +975,6 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.5.0
     ashlar.io/supported-feature-level: "5"
-
 ---
 # Source: ashlar/templates/device-holder.yaml
 # Keeps the devices of a node alive while its daemon is replaced. Replaced by hand only, on a node without attached
@@ -562,7 +990,6 @@ metadata:
     app.kubernetes.io/version: 0.5.0
     ashlar.io/supported-feature-level: "5"
 automountServiceAccountToken: false
-
 ---
 # Source: ashlar/templates/drain-guard.yaml
 apiVersion: v1
@@ -577,7 +1004,6 @@ metadata:
     ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 automountServiceAccountToken: false
-
 ---
 # Source: ashlar/templates/nfs-gateway.yaml
 # Runs the NFS servers of shared volumes and relays their traffic. An upgrade does not replace it, so that they keep running.
@@ -592,7 +1018,6 @@ metadata:
     app.kubernetes.io/version: 0.5.0
     ashlar.io/supported-feature-level: "5"
 automountServiceAccountToken: false
-
 ---
 # Source: ashlar/templates/node.yaml
 # May do nothing in the API: its token only proves to the controllers which node it is on.
@@ -607,7 +1032,6 @@ metadata:
     app.kubernetes.io/version: 0.5.0
     ashlar.io/supported-feature-level: "5"
 automountServiceAccountToken: false
-
 ---
 # Source: ashlar/templates/authority.yaml
 # The certificate authority of the daemons. The first controller creates it. If a deployment tool empties these objects, the
@@ -622,7 +1046,6 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.5.0
     ashlar.io/supported-feature-level: "5"
-
 ---
 # Source: ashlar/templates/authority.yaml
 apiVersion: v1
@@ -635,7 +1058,6 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.5.0
     ashlar.io/supported-feature-level: "5"
-
 ---
 # Source: ashlar/templates/driver.yaml
 apiVersion: storage.k8s.io/v1
@@ -656,7 +1078,6 @@ parameters:
 reclaimPolicy: Delete
 volumeBindingMode: WaitForFirstConsumer
 allowVolumeExpansion: true
-
 ---
 # Source: ashlar/templates/api.yaml
 # Grant this with a ClusterRoleBinding.
@@ -686,7 +1107,6 @@ rules:
     resources: [services/proxy]
     resourceNames: ["https:ashlar-api:api"]
     verbs: [get, create, update, patch, delete]
-
 ---
 # Source: ashlar/templates/api.yaml
 # Grant this with a ClusterRoleBinding.
@@ -712,7 +1132,6 @@ rules:
     resources: [services/proxy]
     resourceNames: ["https:ashlar-api:api"]
     verbs: [get, create, update, patch, delete]
-
 ---
 # Source: ashlar/templates/api.yaml
 # Grant this with a ClusterRoleBinding.
@@ -742,7 +1161,69 @@ rules:
     resources: [services/proxy]
     resourceNames: ["https:ashlar-api:api"]
     verbs: [get, create, update, patch, delete]
-
+---
+# Source: ashlar/templates/declared-resources.yaml
+# The controllers read what users declare, and write only its status.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: ashlar-controller-resources
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+rules:
+  - apiGroups: [ashlar.io]
+    resources: [ashlaroperations, ashlarclaimschedules, ashlarschedulepolicies]
+    verbs: [get, list, watch]
+  - apiGroups: [ashlar.io]
+    resources: [ashlaroperations/status, ashlarclaimschedules/status, ashlarschedulepolicies/status]
+    verbs: [update]
+  # Helm does not add definitions in an upgrade, so the controllers do.
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    resourceNames: [ashlaroperations.ashlar.io, ashlarclaimschedules.ashlar.io, ashlarschedulepolicies.ashlar.io]
+    verbs: [get, create, patch]
+  # An operation runs only if this policy has checked its creator.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
+    resourceNames: [ashlar-operations]
+    verbs: [get]
+---
+# Source: ashlar/templates/declared-resources.yaml
+# Kubernetes adds this to its built-in role edit, and to those that include it.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: ashlar-resources-edit
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+rules:
+  - apiGroups: [ashlar.io]
+    resources: [ashlaroperations, ashlarclaimschedules]
+    verbs: [get, list, watch, create, update, patch, delete, deletecollection]
+---
+# Source: ashlar/templates/declared-resources.yaml
+# Kubernetes adds this to its built-in role view, and to those that include it.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: ashlar-resources-view
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+rules:
+  - apiGroups: [ashlar.io]
+    resources: [ashlaroperations, ashlarclaimschedules]
+    verbs: [get, list, watch]
 ---
 # Source: ashlar/templates/drain-guard.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -760,7 +1241,6 @@ rules:
     resources: [validatingwebhookconfigurations]
     resourceNames: [ashlar-drain-guard]
     verbs: [get, patch]
-
 ---
 # Source: ashlar/templates/hooks-rbac.yaml
 # A namespace opts in to snapshot hooks with a RoleBinding of this role to the service account ashlar-controller.
@@ -782,7 +1262,6 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [patch]
-
 ---
 # Source: ashlar/templates/rbac.yaml
 # What the controllers and their sidecars may do: records of our own, and what Kubernetes CSI asks of its sidecars.
@@ -908,7 +1387,6 @@ rules:
   - apiGroups: [groupsnapshot.storage.k8s.io]
     resources: [volumegroupsnapshotcontents/status]
     verbs: [update, patch]
-
 ---
 # Source: ashlar/templates/undo-rbac.yaml
 # What the controllers need to restore a claim from the trash, and to rewind one.
@@ -952,7 +1430,20 @@ rules:
   - apiGroups: [apps]
     resources: [deployments/scale, replicasets/scale, statefulsets/scale]
     verbs: [get, update]
-
+---
+# Source: ashlar/templates/declared-resources.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: ashlar-controller-resources
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-controller-resources}
+subjects:
+  - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
 ---
 # Source: ashlar/templates/drain-guard.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -968,7 +1459,6 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
-
 ---
 # Source: ashlar/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -983,7 +1473,6 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
-
 ---
 # Source: ashlar/templates/undo-rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -999,7 +1488,6 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-undo}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
-
 ---
 # Source: ashlar/templates/drain-guard.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1027,7 +1515,6 @@ rules:
     resources: [pods/eviction]
     resourceNames: [ashlar-drain-guard-webhook-probe]
     verbs: [create]
-
 ---
 # Source: ashlar/templates/openshift.yaml
 # OpenShift's default security context constraint allows neither host access nor a fixed user ID.
@@ -1046,7 +1533,6 @@ rules:
     resources: [securitycontextconstraints]
     resourceNames: [anyuid]
     verbs: [use]
-
 ---
 # Source: ashlar/templates/openshift.yaml
 # OpenShift's default security context constraint allows neither host access nor a fixed user ID.
@@ -1065,7 +1551,6 @@ rules:
     resources: [securitycontextconstraints]
     resourceNames: [nonroot-v2]
     verbs: [use]
-
 ---
 # Source: ashlar/templates/openshift.yaml
 # OpenShift's default security context constraint allows neither host access nor a fixed user ID.
@@ -1084,7 +1569,6 @@ rules:
     resources: [securitycontextconstraints]
     resourceNames: [privileged]
     verbs: [use]
-
 ---
 # Source: ashlar/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1136,7 +1620,6 @@ rules:
   - apiGroups: [apps]
     resources: [replicasets]
     verbs: [get]
-
 ---
 # Source: ashlar/templates/upgrade-rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1164,7 +1647,6 @@ rules:
     resources: [roles]
     resourceNames: [ashlar-upgrade]
     verbs: [get]
-
 ---
 # Source: ashlar/templates/drain-guard.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1180,7 +1662,6 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
-
 ---
 # Source: ashlar/templates/openshift.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1196,7 +1677,6 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-anyuid}
 subjects:
   - {kind: ServiceAccount, name: ashlar-bench, namespace: ashlar}
-
 ---
 # Source: ashlar/templates/openshift.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1213,7 +1693,6 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-nonr
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
   - {kind: ServiceAccount, name: ashlar-drain-guard, namespace: ashlar}
-
 ---
 # Source: ashlar/templates/openshift.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1231,7 +1710,6 @@ subjects:
   - {kind: ServiceAccount, name: ashlar-node, namespace: ashlar}
   - {kind: ServiceAccount, name: ashlar-device-holder, namespace: ashlar}
   - {kind: ServiceAccount, name: ashlar-nfs-gateway, namespace: ashlar}
-
 ---
 # Source: ashlar/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1247,7 +1725,6 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
-
 ---
 # Source: ashlar/templates/upgrade-rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1264,7 +1741,6 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-upgrade}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
-
 ---
 # Source: ashlar/templates/api.yaml
 # The JSON API and web UI. Unlike ashlar-controller, this Service lists only ready controllers.
@@ -1282,7 +1758,6 @@ spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
     - {name: api, port: 7436, targetPort: api}
-
 ---
 # Source: ashlar/templates/controller.yaml
 # Where nodes find a first controller; it tells them of the others.
@@ -1303,7 +1778,6 @@ spec:
   ports:
     - {name: control, port: 7431, targetPort: control}
     - {name: http, port: 7432, targetPort: http}
-
 ---
 # Source: ashlar/templates/pod-placement.yaml
 # Unlike ashlar-controller, this Service leaves out controllers that are not ready.
@@ -1321,7 +1795,6 @@ spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
     - {name: webhook, port: 443, targetPort: webhook}
-
 ---
 # Source: ashlar/templates/device-holder.yaml
 apiVersion: apps/v1
@@ -1397,7 +1870,6 @@ spec:
         - name: run
           hostPath: {path: /run/ashlar, type: DirectoryOrCreate}
         - {name: tmp, emptyDir: {}}
-
 ---
 # Source: ashlar/templates/nfs-gateway.yaml
 apiVersion: apps/v1
@@ -1493,7 +1965,6 @@ spec:
         - name: authority
           configMap: {name: ashlar-ca, items: [{key: ca.crt, path: ca.crt}]}
         - {name: tmp, emptyDir: {}}
-
 ---
 # Source: ashlar/templates/node.yaml
 apiVersion: apps/v1
@@ -1654,7 +2125,6 @@ spec:
               - serviceAccountToken: {path: token, audience: ashlar, expirationSeconds: 3600}
               # Not there until the first controller has made it: the kubelet waits.
               - configMap: {name: ashlar-ca, items: [{key: ca.crt, path: ca.crt}]}
-
 ---
 # Source: ashlar/templates/controller.yaml
 apiVersion: apps/v1
@@ -1882,7 +2352,6 @@ spec:
         - {name: csi, emptyDir: {}}
         - {name: tmp, emptyDir: {}}
         - {name: state, emptyDir: {}}
-
 ---
 # Source: ashlar/templates/pod-placement.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -1915,7 +2384,6 @@ webhooks:
         expression: >-
           !has(object.spec.nodeName) && has(object.spec.volumes) &&
           object.spec.volumes.exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))
-
 ---
 # Source: ashlar/templates/drain-guard.yaml
 # Tells the controllers which of several cordoned nodes is being drained. The budgets, not this webhook, deny the eviction.
@@ -1943,7 +2411,6 @@ webhooks:
     matchConditions:
       - name: of-a-guard
         expression: request.namespace == "ashlar" && request.name.startsWith("ashlar-drain-guard-")
-
 ---
 # Source: ashlar/templates/driver.yaml
 apiVersion: storage.k8s.io/v1
@@ -1967,7 +2434,6 @@ spec:
   seLinuxMount: false
   requiresRepublish: false
   volumeLifecycleModes: [Persistent]
-
 ---
 # Source: ashlar/templates/drain-guard.yaml
 # The controller runs this pod on every node with replicas, and removes it when the node can be drained safely.
@@ -2015,7 +2481,6 @@ template:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
           capabilities: {drop: [ALL]}
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2041,7 +2506,6 @@ spec:
   validations:
     - expression: 'oldObject.spec.attacher == "csi.ashlar.io"'
       message: the Ashlar controller may manage only VolumeAttachments of csi.ashlar.io
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2077,7 +2541,6 @@ spec:
       message: the Ashlar controller may not change spec.volumeName
     - expression: request.operation != "UPDATE" || object.?metadata.?ownerReferences == oldObject.?metadata.?ownerReferences
       message: the Ashlar controller may not change metadata.ownerReferences
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2131,7 +2594,6 @@ spec:
       message: the Ashlar controller may not change status.daemonEndpoints
     - expression: request.operation != "UPDATE" || object.?status.?volumesAttached == oldObject.?status.?volumesAttached
       message: the Ashlar controller may not change status.volumesAttached
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2167,7 +2629,6 @@ spec:
       message: the Ashlar controller may not change metadata.ownerReferences
     - expression: request.operation != "UPDATE" || object.?metadata.?finalizers == oldObject.?metadata.?finalizers
       message: the Ashlar controller may not change metadata.finalizers
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2193,7 +2654,6 @@ spec:
   validations:
     - expression: 'object.?type.orValue("") != "kubernetes.io/service-account-token"'
       message: the Ashlar controller may not request the token of a service account
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2219,7 +2679,6 @@ spec:
   validations:
     - expression: 'oldObject.spec.signerName == "ashlar.io/session"'
       message: the Ashlar controller may delete only the requests that are its sessions
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2248,7 +2707,6 @@ spec:
       message: the Ashlar controller may manage only snapshots of csi.ashlar.io
     - expression: request.operation != "UPDATE" || object.?spec.?driver == oldObject.?spec.?driver
       message: the Ashlar controller may not change spec.driver
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2276,7 +2734,6 @@ spec:
       message: the Ashlar controller may not change spec
     - expression: request.operation != "UPDATE" || object.?metadata.?ownerReferences == oldObject.?metadata.?ownerReferences
       message: the Ashlar controller may not change metadata.ownerReferences
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2302,7 +2759,6 @@ spec:
   validations:
     - expression: 'variables.subject.spec.?csi.?driver.orValue("") == "csi.ashlar.io"'
       message: the Ashlar controller may manage only PersistentVolumes of csi.ashlar.io
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2328,7 +2784,6 @@ spec:
   validations:
     - expression: 'object.?webhooks.orValue([]).all(w, oldObject.webhooks.exists(old, w.?rules == old.?rules && w.?matchConditions == old.?matchConditions && w.failurePolicy == old.failurePolicy && w.?namespaceSelector == old.?namespaceSelector && w.?objectSelector == old.?objectSelector && w.clientConfig.?service == old.clientConfig.?service))'
       message: the Ashlar controller may not widen or redirect its webhooks
-
 ---
 # Source: ashlar/templates/crd-protection.yaml
 # Deleting a definition deletes its records. The policy outlives the release, as the records do, and applies only while a
@@ -2362,7 +2817,68 @@ spec:
         Ashlar volumes exist, and this definition holds their metadata. Delete the volumes first, or annotate the
         definition with ashlar.io/allow-deletion=true
       reason: Forbidden
-
+---
+# Source: ashlar/templates/declared-resources.yaml
+# Only admission knows who creates an operation. This asks for the rights that the API asks for; the spec is immutable.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-operations
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [ashlar.io], apiVersions: ["*"], operations: [CREATE], resources: [ashlaroperations]}
+  variables:
+    - {name: admin, expression: 'authorizer.group("ashlar.io").resource("api").check("update").allowed()'}
+  validations:
+    - expression: >-
+        variables.admin ||
+        authorizer.group("").resource("persistentvolumeclaims").namespace(request.namespace).check("list").allowed()
+      messageExpression: >-
+        "user " + request.userInfo.username +
+        " has neither the admin role nor the right to list persistentvolumeclaims in namespace " + request.namespace
+      reason: Forbidden
+    - expression: >-
+        variables.admin ||
+        authorizer.group("").resource("persistentvolumeclaims").namespace(request.namespace).check("create").allowed()
+      messageExpression: >-
+        "user " + request.userInfo.username +
+        " has neither the admin role nor the right to create persistentvolumeclaims in namespace " + request.namespace
+      reason: Forbidden
+    - expression: >-
+        variables.admin ||
+        authorizer.group("").resource("persistentvolumeclaims").namespace(request.namespace).check("update").allowed()
+      messageExpression: >-
+        "user " + request.userInfo.username +
+        " has neither the admin role nor the right to update persistentvolumeclaims in namespace " + request.namespace
+      reason: Forbidden
+    - expression: >-
+        !has(object.spec.branch) || variables.admin ||
+        authorizer.group("").resource("pods").namespace(request.namespace).check("create").allowed()
+      messageExpression: >-
+        "user " + request.userInfo.username +
+        " has neither the admin role nor the right to create pods in namespace " + request.namespace
+      reason: Forbidden
+    - expression: >-
+        !has(object.spec.branch) || variables.admin ||
+        authorizer.group("").resource("persistentvolumeclaims").namespace(object.spec.branch.into).check("create").allowed()
+      messageExpression: >-
+        "user " + request.userInfo.username +
+        " has neither the admin role nor the right to create persistentvolumeclaims in namespace " + object.spec.branch.into
+      reason: Forbidden
+    - expression: >-
+        !has(object.spec.branch) || variables.admin ||
+        authorizer.group("").resource("persistentvolumeclaims").namespace(object.spec.branch.into).check("update").allowed()
+      messageExpression: >-
+        "user " + request.userInfo.username +
+        " has neither the admin role nor the right to update persistentvolumeclaims in namespace " + object.spec.branch.into
+      reason: Forbidden
 ---
 # Source: ashlar/templates/drain-guard.yaml
 # This namespace admits privileged pods, so the right to write Deployments is narrowed to harmless guards.
@@ -2401,7 +2917,6 @@ spec:
             !has(c.env) && !has(c.envFrom) && !c.securityContext.allowPrivilegeEscalation &&
             !has(c.securityContext.capabilities.add)))
       message: a drain guard has no privileges, volumes or credentials
-
 ---
 # Source: ashlar/templates/protection.yaml
 # A record that is changed or deleted by hand takes data along. This ends with the installation; the records stay.
@@ -2422,18 +2937,17 @@ spec:
         apiVersions: ["*"]
         operations: [CREATE, UPDATE, DELETE]
         resources: ["*"]
-    # Administrators write these.
+    # Users write these.
     excludeResourceRules:
       - apiGroups: [ashlar.io]
         apiVersions: ["*"]
         operations: ["*"]
-        resources: [ashlarbackuptargets, ashlarschedules]
+        resources: [ashlarbackuptargets, ashlarschedules, ashlaroperations, ashlarclaimschedules, ashlarschedulepolicies]
   validations:
     - expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
       message: >-
         records of Ashlar are written by its controllers only: change or delete the PersistentVolumeClaim instead
       reason: Forbidden
-
 ---
 # Source: ashlar/templates/rollback-protection.yaml
 # Refuses the objects of a release that does not support the cluster's feature level, before any daemon is stopped for it.
@@ -2482,7 +2996,6 @@ spec:
         "too late to roll back: the cluster is at feature level " + string(params.status.record.level) +
         ", and this Ashlar release supports only " + string(variables.supported) + ". Return to the newer release"
       reason: Forbidden
-
 ---
 # Source: ashlar/templates/upgrade-rbac.yaml
 # This namespace has privileged pods, so the right to patch pods is narrowed to that label.
@@ -2516,7 +3029,6 @@ spec:
         variables.before.all(key, key in variables.after) &&
         variables.after.all(key, key == "pod-template-generation" || variables.before[?key] == variables.after[?key])
       message: the Ashlar controller may change only the label pod-template-generation of a pod
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2532,7 +3044,6 @@ metadata:
 spec:
   policyName: ashlar-controller-attachments
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2548,7 +3059,6 @@ metadata:
 spec:
   policyName: ashlar-controller-claims
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2564,7 +3074,6 @@ metadata:
 spec:
   policyName: ashlar-controller-nodes
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2580,7 +3089,6 @@ metadata:
 spec:
   policyName: ashlar-controller-pods
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2596,7 +3104,6 @@ metadata:
 spec:
   policyName: ashlar-controller-secrets
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2612,7 +3119,6 @@ metadata:
 spec:
   policyName: ashlar-controller-sessions
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2628,7 +3134,6 @@ metadata:
 spec:
   policyName: ashlar-controller-snapshot-contents
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2644,7 +3149,6 @@ metadata:
 spec:
   policyName: ashlar-controller-snapshots
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2660,7 +3164,6 @@ metadata:
 spec:
   policyName: ashlar-controller-volumes
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2676,7 +3179,6 @@ metadata:
 spec:
   policyName: ashlar-controller-webhooks
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/crd-protection.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2695,7 +3197,20 @@ spec:
     selector: {}
     parameterNotFoundAction: Allow
   validationActions: [Deny]
-
+---
+# Source: ashlar/templates/declared-resources.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-operations
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+spec:
+  policyName: ashlar-operations
+  validationActions: [Deny]
 ---
 # Source: ashlar/templates/drain-guard.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2710,7 +3225,6 @@ metadata:
 spec:
   policyName: ashlar-drain-guard
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/protection.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2725,7 +3239,6 @@ metadata:
 spec:
   policyName: ashlar-records
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/rollback-protection.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2742,7 +3255,6 @@ spec:
   policyName: ashlar-rollback
   paramRef: {name: features, parameterNotFoundAction: Allow}
   validationActions: [Deny]
-
 ---
 # Source: ashlar/templates/upgrade-rbac.yaml
 apiVersion: admissionregistration.k8s.io/v1
