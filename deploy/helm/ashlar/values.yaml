@@ -52,6 +52,18 @@ controller:
   # More arguments, such as --replace-grace=30m.
   extraArgs: []
 
+# An Ingress for the web UI and the JSON API. See docs/guides/single-sign-on.md.
+ingress:
+  enabled: false
+  className: ""
+  host: ""
+  # Without one, the ingress controller uses its default certificate.
+  tlsSecret: ""
+  annotations: {}
+  # ashlar-api speaks only HTTPS, which most ingress controllers must be told. Name a proxy's Service here for single sign-on.
+  service: ashlar-api
+  servicePortName: api
+
 # The sidecars of Kubernetes CSI, beside each controller.
 sidecars:
   pullPolicy: IfNotPresent

@@ -33,6 +33,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -85,6 +86,7 @@ final class SecuredCluster implements AutoCloseable {
     TlsIdentity server = own.identity("localhost", Instant.now());
     Files.writeString(folder.resolve("tls.crt"), Pem.of(server.chain()));
     Files.writeString(folder.resolve("tls.key"), Pem.of(server.key().orElseThrow()));
+    Files.writeString(folder.resolve("api-ca.crt"), Pem.of(List.of(own.certificate())));
     Path users =
         Files.write(
             folder.resolve("users"),
@@ -99,7 +101,7 @@ final class SecuredCluster implements AutoCloseable {
     http = HttpClient.newBuilder().sslContext(trusting(own.certificate())).build();
   }
 
-  private static SSLContext trusting(X509Certificate authority) throws Exception {
+  static SSLContext trusting(X509Certificate authority) throws Exception {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     store.setCertificateEntry("authority", authority);
