@@ -43,7 +43,8 @@ public final class SimController {
       BackupEnvironment environment,
       Optional<DeclaredResources> resources) {
     Backend backend =
-        new SimBackend(store, election, Optional.of(orchestrator), claimObjects, environment, resources);
+        new SimBackend(
+            store, election, Optional.of(orchestrator), claimObjects, environment, resources);
     plane =
         new ControlPlane(
             config(name, replaceGrace),

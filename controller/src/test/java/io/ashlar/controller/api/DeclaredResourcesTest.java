@@ -65,7 +65,8 @@ final class DeclaredResourcesTest {
         "default",
         "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name:"
             + " admins}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name:"
-            + " ashlar-admin}, subjects: [{kind: ServiceAccount, name: admin, namespace: default}]}");
+            + " ashlar-admin}, subjects: [{kind: ServiceAccount, name: admin, namespace:"
+            + " default}]}");
     String data = cluster.provision("prod", "data", "Filesystem", 64);
     cluster.backUp("monday", data);
     cluster.api.admin("POST /snapshots {'name':'good','volume':'%s'}".formatted(data));
@@ -75,7 +76,13 @@ final class DeclaredResourcesTest {
             .enforcedSinceMillis("ashlar-operations")
             .orElseThrow();
     await(() -> System.currentTimeMillis() > enforced + 6000);
-    await(() -> cluster.chart.admin.raw("/apis/ashlar.io/v1alpha1/ashlarclusters").contains("operation-horizon"));
+    await(
+        () ->
+            cluster
+                .chart
+                .admin
+                .raw("/apis/ashlar.io/v1alpha1/ashlarclusters")
+                .contains("operation-horizon"));
   }
 
   @AfterAll
@@ -126,8 +133,8 @@ final class DeclaredResourcesTest {
     return resource(USERS.get(user), "AshlarOperation", name, spec);
   }
 
-  private static JsonNode awaitCondition(Resource<HasMetadata> resource, String condition, String status)
-      throws Exception {
+  private static JsonNode awaitCondition(
+      Resource<HasMetadata> resource, String condition, String status) throws Exception {
     await(
         () -> {
           Thread.sleep(200);
@@ -187,8 +194,7 @@ final class DeclaredResourcesTest {
       throws Exception {
     assertThat(cluster.api.complete(cluster.chart.token("default", user), request).status())
         .isEqualTo(allowed ? 400 : 403);
-    Throwable refusal =
-        catchThrowable(() -> operation(user, "trial", now(verb)).dryRun().create());
+    Throwable refusal = catchThrowable(() -> operation(user, "trial", now(verb)).dryRun().create());
     if (allowed) {
       assertThat(refusal).isNull();
     } else {
@@ -252,7 +258,11 @@ final class DeclaredResourcesTest {
   @Test
   void aScheduleNeedsAPolicyForItsTargetAndBelongsToItsResource() throws Exception {
     Resource<HasMetadata> schedule =
-        resource(USERS.get("owner"), "AshlarClaimSchedule", "nightly", "cron: '@daily', target: offsite");
+        resource(
+            USERS.get("owner"),
+            "AshlarClaimSchedule",
+            "nightly",
+            "cron: '@daily', target: offsite");
     schedule.create();
     assertThat(awaitCondition(schedule, "Ready", "False").path("message").asText())
         .contains("may not use target 'offsite'");
@@ -262,7 +272,8 @@ final class DeclaredResourcesTest {
     assertThatThrownBy(() -> USERS.get("owner").resource(policy).create())
         .hasMessageContaining("forbidden");
     cluster.chart.admin.resource(policy).create();
-    String path = "/schedules/" + awaitCondition(schedule, "Ready", "True").path("schedule").asText();
+    String path =
+        "/schedules/" + awaitCondition(schedule, "Ready", "True").path("schedule").asText();
     assertThat(cluster.api.admin("GET " + path).body()).contains("\"namespace\":\"prod\"");
     for (String change :
         List.of("DELETE " + path, "PUT " + path + " {'cron':'@daily','volumes':['*']}")) {
@@ -276,7 +287,8 @@ final class DeclaredResourcesTest {
   @Test
   @Order(Integer.MAX_VALUE - 1)
   void anOperationThatNoPolicyHasCheckedDoesNotRun() throws Exception {
-    var bindings = cluster.chart.admin.admissionRegistration().v1().validatingAdmissionPolicyBindings();
+    var bindings =
+        cluster.chart.admin.admissionRegistration().v1().validatingAdmissionPolicyBindings();
     bindings.withName("ashlar-operations").delete();
     Resource<HasMetadata> operation =
         operation("viewer", "unchecked", now("rewind: {claims: [data], to: good}"));
@@ -290,7 +302,13 @@ final class DeclaredResourcesTest {
   @Order(Integer.MAX_VALUE)
   void aMissingDefinitionIsToleratedAndThenInstalled() throws Exception {
     var definition =
-        cluster.chart.admin.apiextensions().v1().customResourceDefinitions().withName("ashlaroperations.ashlar.io");
+        cluster
+            .chart
+            .admin
+            .apiextensions()
+            .v1()
+            .customResourceDefinitions()
+            .withName("ashlaroperations.ashlar.io");
     definition.patch(
         PatchContext.of(PatchType.JSON_MERGE),
         "{\"metadata\":{\"annotations\":{\"ashlar.io/allow-deletion\":\"true\"}}}");

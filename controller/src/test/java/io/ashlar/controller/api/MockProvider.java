@@ -54,7 +54,8 @@ final class MockProvider implements AutoCloseable {
     server.createContext("/authorize", MockProvider::redirect);
     server.createContext(
         "/token",
-        it -> respond(it, Map.of("access_token", "a", "token_type", "Bearer", "id_token", token())));
+        it ->
+            respond(it, Map.of("access_token", "a", "token_type", "Bearer", "id_token", token())));
     server.start();
   }
 
@@ -94,13 +95,20 @@ final class MockProvider implements AutoCloseable {
   private String token() throws IOException {
     Map<String, Object> claims =
         Map.of(
-            "iss", issuer(),
-            "aud", "kubernetes",
-            "sub", user,
-            "email", user + "@example.com",
-            "email_verified", true,
-            "groups", List.of(user),
-            "exp", Instant.now().plusSeconds(3600).getEpochSecond());
+            "iss",
+            issuer(),
+            "aud",
+            "kubernetes",
+            "sub",
+            user,
+            "email",
+            user + "@example.com",
+            "email_verified",
+            true,
+            "groups",
+            List.of(user),
+            "exp",
+            Instant.now().plusSeconds(3600).getEpochSecond());
     String signed =
         text(JSON.writeValueAsBytes(Map.of("alg", "RS256", "kid", "1")))
             + "."

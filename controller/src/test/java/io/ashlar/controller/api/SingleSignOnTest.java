@@ -115,10 +115,14 @@ final class SingleSignOnTest {
         .environment()
         .putAll(
             Map.of(
-                "SSL_CERT_FILE", providerAuthority.toString(),
-                "SSL_CERT_DIR", authorities.toString(),
-                "OAUTH2_PROXY_CLIENT_SECRET", "secret",
-                "OAUTH2_PROXY_COOKIE_SECRET", "0123456789abcdef0123456789abcdef"));
+                "SSL_CERT_FILE",
+                providerAuthority.toString(),
+                "SSL_CERT_DIR",
+                authorities.toString(),
+                "OAUTH2_PROXY_CLIENT_SECRET",
+                "secret",
+                "OAUTH2_PROXY_COOKIE_SECRET",
+                "0123456789abcdef0123456789abcdef"));
     return command.start();
   }
 
@@ -157,7 +161,8 @@ final class SingleSignOnTest {
             HttpRequest.newBuilder(URI.create(site + "/api/v1/nodes/node-1"))
                 .header("Sec-Fetch-Site", origin)
                 .header("Content-Type", "application/json")
-                .method("PATCH", HttpRequest.BodyPublishers.ofString("{\"scheduling\":\"cordoned\"}"))
+                .method(
+                    "PATCH", HttpRequest.BodyPublishers.ofString("{\"scheduling\":\"cordoned\"}"))
                 .build(),
             HttpResponse.BodyHandlers.discarding())
         .statusCode();

@@ -62,7 +62,8 @@ final class DeclaredEpisode {
     List<String> ids = claims.stream().map(it -> create(it).value()).toList();
     site.workloads.pods.add(site.workloads.new Pod(claims.toArray(String[]::new)));
     saved.putAll(write());
-    site.call(() -> site.services().groupSnapshots().create(group, ids, site.services().deadline()));
+    site.call(
+        () -> site.services().groupSnapshots().create(group, ids, site.services().deadline()));
   }
 
   private VolumeId create(String claim) {
@@ -83,7 +84,8 @@ final class DeclaredEpisode {
   Map<String, Long> contents() {
     Map<String, Long> tokens = new TreeMap<>();
     Stream.of(site.workloads.bound, site.workloads.elsewhere)
-        .forEach(it -> it.forEach((claim, volume) -> tokens.put(claim, site.content(volume).token())));
+        .forEach(
+            it -> it.forEach((claim, volume) -> tokens.put(claim, site.content(volume).token())));
     return tokens;
   }
 

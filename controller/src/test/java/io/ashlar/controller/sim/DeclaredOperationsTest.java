@@ -140,7 +140,11 @@ final class DeclaredOperationsTest {
     Map<String, Long> rewound = app.contents();
     latest = app.write();
     site.restartController();
-    world.store.entries(ClusterStore.Collection.CLUSTER).keySet().removeIf(it -> it.startsWith("operation"));
+    world
+        .store
+        .entries(ClusterStore.Collection.CLUSTER)
+        .keySet()
+        .removeIf(it -> it.startsWith("operation"));
     manifest.recreate();
     assertIdle(manifest, "Skipped", "create it again with the present requestedAt");
     OperationStatus again = OperationManifest.of(site, rewind()).run();

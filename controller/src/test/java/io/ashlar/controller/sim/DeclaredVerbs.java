@@ -57,7 +57,8 @@ final class DeclaredVerbs {
       Violation.require(++starts == 1, "a resource runs twice: %s", manifest.get().spec());
     }
     Violation.require(
-        starts > 0 || manifest.get().status().filter(it -> it.phase().equals("Succeeded")).isEmpty(),
+        starts > 0
+            || manifest.get().status().filter(it -> it.phase().equals("Succeeded")).isEmpty(),
         "a resource succeeds without running: %s",
         manifest.get().spec());
     if (manifest.get().isFinished() && replays < REPLAYS_MAX && world.random.nextInt(10) == 0) {
@@ -71,7 +72,9 @@ final class DeclaredVerbs {
     Set<String> all = new HashSet<>();
     for (VolumeRecord volume : world.records()) {
       Rewind.unfinished(volume)
-          .map(it -> it.group().map(Rewind.Group::id).orElse(volume.id() + "/" + it.requestedMillis()))
+          .map(
+              it ->
+                  it.group().map(Rewind.Group::id).orElse(volume.id() + "/" + it.requestedMillis()))
           .ifPresent(all::add);
       Replacement.unfinished(volume)
           .map(it -> it.displaced() + " " + it.requestedMillis())

@@ -312,7 +312,9 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
   @Override
   public void requireBindable(ClaimTemplate claim, String volumeName, long sizeBytes) {
-    if (volumeOf(claim.namespace(), claim.name()).filter(it -> !record(it).spec().name().equals(volumeName)).isPresent()) {
+    if (volumeOf(claim.namespace(), claim.name())
+        .filter(it -> !record(it).spec().name().equals(volumeName))
+        .isPresent()) {
       throw new RefusedException(RefusedException.Kind.WRONG_STATE, "the claim exists");
     }
   }

@@ -243,7 +243,11 @@ final class OperationsTest {
               () ->
                   site.services()
                       .replacements()
-                      .begin(volume, site.record(spare), ModelWorkloads.template("spare"), Once.UNCONDITIONAL);
+                      .begin(
+                          volume,
+                          site.record(spare),
+                          ModelWorkloads.template("spare"),
+                          Once.UNCONDITIONAL);
           case DEMOTE -> () -> site.restores().demote(List.of(volume), ModelSite.TARGET, "");
           case DELETE -> () -> site.client().delete(id);
         };

@@ -110,7 +110,8 @@ final class Receipts {
   long horizonMillis(int era, long nowMillis) {
     return horizons
         .update(
-            HORIZON, old -> old.era >= era ? old : new Horizon(era, Math.max(old.millis, nowMillis)))
+            HORIZON,
+            old -> old.era >= era ? old : new Horizon(era, Math.max(old.millis, nowMillis)))
         .or(() -> horizons.create(HORIZON, new Horizon(era, nowMillis)))
         .map(it -> it.value().millis)
         .orElseGet(() -> horizonMillis(era, nowMillis));

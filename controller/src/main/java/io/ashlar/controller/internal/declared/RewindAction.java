@@ -42,7 +42,8 @@ record RewindAction(NamespaceData data, OperationSpec.Rewind spec) implements Ac
     VolumeRecord first =
         data.services()
             .rewinds()
-            .begin(plan.volumes(), plan.source(), !Boolean.FALSE.equals(spec.safetySnapshot()), once);
+            .begin(
+                plan.volumes(), plan.source(), !Boolean.FALSE.equals(spec.safetySnapshot()), once);
     return progressOf(first, receipt);
   }
 

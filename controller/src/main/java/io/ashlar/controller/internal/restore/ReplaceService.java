@@ -106,7 +106,8 @@ public record ReplaceService(
    * @param incoming in the trash, or without a claim
    * @param after has its CSI source
    */
-  public VolumeRecord begin(VolumeRecord displaced, VolumeRecord incoming, ClaimTemplate after, Once once) {
+  public VolumeRecord begin(
+      VolumeRecord displaced, VolumeRecord incoming, ClaimTemplate after, Once once) {
     if (joins(displaced, incoming)) {
       return displaced;
     }

@@ -81,7 +81,8 @@ public record RestoreOverClaim(
     return replacements.begin(
         displaced,
         restores.create(VolumeRequest.of(name, size, use, parameters), backup, false, keySecret),
-        chosen.template(), once);
+        chosen.template(),
+        once);
   }
 
   /** Skips volumes that have been used since their restore, and no longer hold the backup. */

@@ -217,7 +217,14 @@ public final class RewindService {
                         it,
                         snapshot,
                         ids,
-                        Rewind.to(snapshot, safetySnapshot, group, once.admit(it.id(), it.rewind().map(Rewind::requestedMillis), now().toEpochMilli()))));
+                        Rewind.to(
+                            snapshot,
+                            safetySnapshot,
+                            group,
+                            once.admit(
+                                it.id(),
+                                it.rewind().map(Rewind::requestedMillis),
+                                now().toEpochMilli()))));
     targets.stream().skip(1).forEach(it -> enlist(it, first.rewind().orElseThrow(), ids));
     return first;
   }

@@ -86,12 +86,7 @@ public final class WatchedResources implements DeclaredResources, AutoCloseable 
         // An informer would log a stack trace at every attempt.
         var _ = everywhere.list(new ListOptionsBuilder().withLimit(1L).build());
         subscription =
-            Optional.of(
-                Informers.start(
-                    client,
-everywhere,
-                    this::put,
-                    resources::remove));
+            Optional.of(Informers.start(client, everywhere, this::put, resources::remove));
       } catch (StoreException | KubernetesClientException failed) {
         if (failedNanos.isEmpty()) {
           log.warn(

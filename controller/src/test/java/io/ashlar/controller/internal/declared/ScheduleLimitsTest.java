@@ -34,7 +34,8 @@ final class ScheduleLimitsTest {
   void onePolicyMustAllowAllOfASchedule(
       String namespace, String cron, String target, int keep, String refusal) {
     ScheduleSpec spec =
-        new ClaimScheduleSpec(cron, null, target, null, null, keep, null, 7, null, null, null, null, null)
+        new ClaimScheduleSpec(
+                cron, null, target, null, null, keep, null, 7, null, null, null, null, null)
             .in(namespace);
     var verdict = ScheduleLimits.refusal(POLICIES, spec, ScheduleLimits.shortestInterval(cron), 0);
     if (refusal == null) {
