@@ -361,6 +361,22 @@ groups:
             Standby {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }}
             does not follow its source.
           runbook_url: docs/reference/findings.md#standbystuck
+      - alert: AshlarMirrorLagging
+        expr: max by (mirror, namespace) (ashlar_mirror_overdue_seconds) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A mirror holds old data
+          description: Mirror {{ $labels.mirror }} lags more than its source's backup interval explains.
+          runbook_url: docs/reference/findings.md#mirrorlagging
+      - alert: AshlarMirrorStuck
+        expr: max by (mirror, namespace) (ashlar_mirror_stuck) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A mirror needs attention
+          description: Mirror {{ $labels.mirror }} cannot follow its source, or cannot change its role.
+          runbook_url: docs/reference/findings.md#mirrorstuck
       - alert: AshlarCertificateExpiring
         expr: >-
           min by (certificate, node) (ashlar_certificate_expiry_seconds{certificate="authority"}) < 90 * 86400

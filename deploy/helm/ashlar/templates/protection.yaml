@@ -18,7 +18,7 @@ spec:
       - apiGroups: [ashlar.io]
         apiVersions: ["*"]
         operations: ["*"]
-        resources: [ashlarbackuptargets, ashlarschedules, {{ include "ashlar.declaredKinds" . }}]
+        resources: [ashlarbackuptargets, ashlarschedules, ashlarmirrors, {{ include "ashlar.declaredKinds" . }}]
   validations:
     - expression: request.userInfo.username == "system:serviceaccount:{{ .Release.Namespace }}:ashlar-controller"
       message: >-

@@ -10,7 +10,7 @@ rules:
     resources: [ashlarvolumes, ashlarnodes, ashlargraves, ashlarclusters, ashlarcontrollers]
     verbs: [get, list, watch, create, update, delete]
   - apiGroups: [ashlar.io]
-    resources: [ashlarbackups, ashlarbackuptargets, ashlarschedules]
+    resources: [ashlarbackups, ashlarbackuptargets, ashlarschedules, ashlarmirrors]
     verbs: [get, list, watch, create, update, delete]
   # Helm does not upgrade definitions, so the controllers do.
   - apiGroups: [apiextensions.k8s.io]
@@ -24,6 +24,7 @@ rules:
       - ashlarbackups.ashlar.io
       - ashlarbackuptargets.ashlar.io
       - ashlarschedules.ashlar.io
+      - ashlarmirrors.ashlar.io
     verbs: [get, create, patch]
   # The roles of API users, and the sessions of kubectl ashlar.
   - apiGroups: [authorization.k8s.io]

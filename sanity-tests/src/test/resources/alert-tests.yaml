@@ -17,6 +17,8 @@ tests:
       - {series: 'ashlar_drill_overdue{volume="v", name="db", schedule="daily"}', values: '1x3 0x116'}
       - {series: 'ashlar_standby_overdue_seconds{volume="s", name="standby"}', values: '0x120'}
       - {series: 'ashlar_standby_stuck{volume="s", name="standby"}', values: '1x3 0x116'}
+      - {series: 'ashlar_mirror_overdue_seconds{mirror="shop"}', values: '9x3 0x116'}
+      - {series: 'ashlar_mirror_stuck{mirror="shop"}', values: '1x3 0x116'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 3m
@@ -165,6 +167,8 @@ tests:
       - {series: 'ashlar_backups_damaged{volume="v", name="db", target="s3"}', values: '2x20'}
       - {series: 'ashlar_standby_overdue_seconds{volume="s", name="standby"}', values: '0+60x20'}
       - {series: 'ashlar_standby_stuck{volume="s", name="standby"}', values: '1x20'}
+      - {series: 'ashlar_mirror_overdue_seconds{mirror="shop"}', values: '0+60x20'}
+      - {series: 'ashlar_mirror_stuck{mirror="shop"}', values: '1x20'}
       - {series: 'ashlar_certificate_expiry_seconds{certificate="authority"}', values: '3000000x20'}
       - {series: 'ashlar_certificate_expiry_seconds{certificate="node", node="a"}', values: '3000000x20'}
       - {series: 'ashlar_certificate_expiry_seconds{certificate="node", node="b"}', values: '3000x20'}
@@ -182,4 +186,6 @@ tests:
           - {labels: '{alertname="AshlarBackupDamaged"}', value: 1}
           - {labels: '{alertname="AshlarStandbyOld"}', value: 1}
           - {labels: '{alertname="AshlarStandbyStuck"}', value: 1}
+          - {labels: '{alertname="AshlarMirrorLagging"}', value: 1}
+          - {labels: '{alertname="AshlarMirrorStuck"}', value: 1}
           - {labels: '{alertname="AshlarCertificateExpiring"}', value: 2}

@@ -34,6 +34,7 @@ final class ArchitectureTest {
     "..controller.internal.restore",
     "..controller.internal.schedule",
     "..controller.internal.standby",
+    "..controller.internal.mirror",
     "..controller.internal.repository",
     "..controller.internal.snapshot",
     "..controller.internal.attachment",
@@ -85,7 +86,7 @@ final class ArchitectureTest {
         List.of(
             "csi|api|kubernetes|admission|internal.declared",
             "backup|internal.(volume|snapshot|attachment|status|operation|request|node|diagnosis"
-                + "|parameter|rewind|branch|restore|schedule|standby|repository)",
+                + "|parameter|rewind|branch|restore|schedule|standby|mirror|repository)",
             "reconcile|failover|recovery|share|health|internal.(observe|expand)",
             "placement|internal.(health|history|location|clone|space|tenancy)",
             "nodes|orchestrator|store|internal.(ports|resource)",
@@ -114,7 +115,7 @@ final class ArchitectureTest {
         in("backup.(Backup(s|Context|Loops|Wiring)|CsiBackups|Images|Restores|Schedules|Targets)");
     assertThat(
             currentUses(
-                in("backup|internal.(restore|schedule|standby|repository|rewind)")
+                in("backup|internal.(restore|schedule|standby|mirror|repository|rewind)")
                     .and(entryPoints.negate()),
                 in("backup.Backup(Context|Wiring)|internal.service")))
         .isEmpty();
@@ -193,7 +194,7 @@ final class ArchitectureTest {
     slices()
         .matching(
             "..controller.internal.(request|volume|snapshot|attachment|status|node"
-                + "|parameter|rewind|branch|restore|schedule|standby|repository)")
+                + "|parameter|rewind|branch|restore|schedule|standby|mirror|repository)")
         .should()
         .beFreeOfCycles()
         .check(CLASSES);

@@ -87,7 +87,7 @@ final class ResourceDefinitions {
             <!-- %s -->
 
             These kinds have the `apiVersion` `%s/%s`. `kubectl explain` shows the same descriptions.
-            The fields of `AshlarBackupTarget` and `AshlarSchedule` are under [data protection](data-protection.md).
+            The fields of `AshlarBackupTarget`, `AshlarSchedule` and `AshlarMirror` are under [data protection](data-protection.md).
             """
                 .formatted(NOTICE, ResourceKind.GROUP, ResourceKind.VERSION));
     for (ResourceKind<?, ?> kind : ResourceKinds.ALL) {

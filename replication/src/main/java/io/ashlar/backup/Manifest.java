@@ -23,7 +23,8 @@ import java.util.TreeMap;
  * @param schedule that created it, or empty
  * @param group shared by the backups of one instant
  * @param groupSize number of those backups; 1 for a backup on its own
- * @param role {@link #FINAL} or empty; absent from the JSON while empty, like {@code sameAs}
+ * @param role {@link #FINAL}, {@link #FORKED} or empty; absent from the JSON while empty, like
+ *     {@code sameAs}
  * @param sameAs a final backup of another volume that has the same content, or empty
  * @param lineage absent up to 0.3.0
  * @param intervalSeconds the longest gap between its schedule's next runs; absent up to 0.3.0
@@ -49,6 +50,9 @@ public record Manifest(
         String hookFailure) {
   /** The role of a backup whose volume was demoted, and takes no more writes. */
   public static final String FINAL = "final";
+
+  /** The role of a promoted volume's first backup, which equals its lineage's fork point. */
+  public static final String FORKED = "forked";
 
   static final String ID = "bak-[0-9a-f]{20}-[0-9a-f]{8}";
 

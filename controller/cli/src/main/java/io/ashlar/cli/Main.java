@@ -15,6 +15,7 @@ import io.ashlar.cli.internal.command.diagnostics.WhoAmI;
 import io.ashlar.cli.internal.command.disk.DiskCommands;
 import io.ashlar.cli.internal.command.migrate.CopyCommand;
 import io.ashlar.cli.internal.command.migrate.MigrateCommand;
+import io.ashlar.cli.internal.command.mirror.MirrorCommands;
 import io.ashlar.cli.internal.command.node.NodeCommands;
 import io.ashlar.cli.internal.command.schedule.ScheduleCommands;
 import io.ashlar.cli.internal.command.snapshot.SnapshotCommands;
@@ -61,6 +62,7 @@ import picocli.CommandLine.Model.OptionSpec;
       TrashCommands.class,
       BackupCommands.class,
       ScheduleCommands.class,
+      MirrorCommands.class,
       OperationCommands.class,
       NodeCommands.class,
       DiskCommands.class,

@@ -7,6 +7,7 @@ import io.ashlar.controller.api.internal.backup.BackupsResource;
 import io.ashlar.controller.api.internal.backup.FilesResource;
 import io.ashlar.controller.api.internal.backup.HistoryResource;
 import io.ashlar.controller.api.internal.backup.ImagesResource;
+import io.ashlar.controller.api.internal.backup.MirrorsResource;
 import io.ashlar.controller.api.internal.backup.RestorePlansResource;
 import io.ashlar.controller.api.internal.backup.RestoresResource;
 import io.ashlar.controller.api.internal.backup.SchedulesResource;
@@ -184,6 +185,7 @@ public final class ApiServer implements AutoCloseable {
         new HistoryResource(context, new Schedules(backups)),
         new SchedulesResource(new Schedules(backups)),
         new RestoresResource(context, new Restores(backups)),
+        new MirrorsResource(new Restores(backups).mirrors()),
         new RestorePlansResource(context, new Restores(backups)),
         new FilesResource(new Backups(backups)),
         new ImagesResource(context, new Images(backups)));

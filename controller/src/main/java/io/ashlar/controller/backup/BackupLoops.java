@@ -1,5 +1,7 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.controller.internal.mirror.MirrorMetrics;
+import io.ashlar.controller.internal.mirror.MirrorReconciler;
 import io.ashlar.controller.internal.repository.TargetSync;
 import io.ashlar.controller.internal.restore.RestoreReconciler;
 import io.ashlar.controller.internal.rewind.RollbackRunner;
@@ -51,6 +53,9 @@ public final class BackupLoops implements AutoCloseable {
   private final ReconcileLoop drillLoop;
   private final ReconcileLoop rollbackLoop;
   private final ReconcileLoop withdrawalLoop;
+  private final MirrorReconciler mirrors;
+  private final MirrorMetrics mirrorMetrics;
+  private final ReconcileLoop mirrorLoop;
   private final List<Subscription> watches;
 
   public BackupLoops(BackupContext shared, BooleanSupplier leads) {
@@ -75,6 +80,9 @@ public final class BackupLoops implements AutoCloseable {
     drillLoop = loop("drill", _ -> drills.step());
     rollbackLoop = loop("rollback", rollbacks::step);
     withdrawalLoop = loop("final-backup", finalBackups::step);
+    mirrors = wiring.mirrorReconciler(snapshots);
+    mirrorMetrics = new MirrorMetrics(wiring.mirrors());
+    mirrorLoop = loop("mirror", mirrors::step);
     CachedRecords<BackupRecord> records = context.catalog().backups.cached();
     CachedRecords<VolumeRecord> volumes = context.cluster().volumes().cached();
     // New requests begin at once; the scan finds everything else.
@@ -137,6 +145,7 @@ public final class BackupLoops implements AutoCloseable {
         .forEach(it -> volumeLoop.kick(it.key()));
     rollbacks.active().forEach(rollbackLoop::kick);
     finalBackups.outdated().forEach(withdrawalLoop::kick);
+    mirrors.due().forEach(mirrorLoop::kick);
     if (hooks.wantsSweep()) {
       hookLoop.kick("all");
     }
@@ -180,7 +189,7 @@ public final class BackupLoops implements AutoCloseable {
 
   /** In Prometheus' text format. */
   public String scrape() {
-    return isActive() ? metrics.scrape() : "";
+    return isActive() ? metrics.scrape() + mirrorMetrics.scrape() : "";
   }
 
   @Override
@@ -195,7 +204,8 @@ public final class BackupLoops implements AutoCloseable {
             drillLoop,
             hookLoop,
             rollbackLoop,
-            withdrawalLoop)
+            withdrawalLoop,
+            mirrorLoop)
         .forEach(ReconcileLoop::close);
   }
 }

@@ -8,6 +8,7 @@ import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.schedule.Hooks;
 import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.standby.MirrorHolds;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -44,6 +45,7 @@ public final class BackupSnapshots {
   private final SnapshotService snapshotService;
   private final GroupSnapshotService groupSnapshots;
   private final Supplier<Deadline> deadlines;
+  private final MirrorHolds mirrorHolds;
 
   /** The names of the snapshots whose backups are about to be recorded, and since when. */
   private final Map<String, Long> reservedNanos = new ConcurrentHashMap<>();
@@ -57,7 +59,9 @@ public final class BackupSnapshots {
       VolumeRecords records,
       SnapshotService snapshotService,
       GroupSnapshotService groupSnapshots,
-      Supplier<Deadline> deadlines) {
+      Supplier<Deadline> deadlines,
+      MirrorHolds mirrorHolds) {
+    this.mirrorHolds = mirrorHolds;
     this.cluster = cluster;
     this.catalog = catalog;
     this.records = records;
@@ -153,6 +157,7 @@ public final class BackupSnapshots {
       RestoreChanges.fallbackName(volume).ifPresent(needed::add);
     }
     if (volume.visible()) {
+      mirrorHolds.snapshots(volume, ours).forEach(it -> needed.add(originalName(volume, it)));
       backups.stream()
           .map(BackupRecord::target)
           .distinct()

@@ -1,5 +1,11 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.controller.internal.mirror.MirrorClaims;
+import io.ashlar.controller.internal.mirror.MirrorFailover;
+import io.ashlar.controller.internal.mirror.MirrorFollower;
+import io.ashlar.controller.internal.mirror.MirrorHandover;
+import io.ashlar.controller.internal.mirror.MirrorReconciler;
+import io.ashlar.controller.internal.mirror.Mirrors;
 import io.ashlar.controller.internal.repository.Browser;
 import io.ashlar.controller.internal.repository.DamageMarks;
 import io.ashlar.controller.internal.repository.TargetSync;
@@ -19,6 +25,7 @@ import io.ashlar.controller.internal.schedule.RetentionPlan;
 import io.ashlar.controller.internal.schedule.ScheduleExpiry;
 import io.ashlar.controller.internal.schedule.ScheduleRunner;
 import io.ashlar.controller.internal.standby.FinalBackups;
+import io.ashlar.controller.internal.standby.MirrorHolds;
 import io.ashlar.controller.internal.standby.Succession;
 import io.ashlar.controller.internal.standby.SwitchoverSteps;
 import io.ashlar.controller.internal.standby.Switchovers;
@@ -56,7 +63,50 @@ record BackupWiring(BackupContext context) {
         context.services().records(),
         context.services().snapshots(),
         context.services().groupSnapshots(),
-        context::deadline);
+        context::deadline,
+        mirrorHolds());
+  }
+
+  MirrorHolds mirrorHolds() {
+    return new MirrorHolds(context.catalog(), context.histories());
+  }
+
+  Mirrors mirrors() {
+    return new Mirrors(
+        context.cluster(), context.catalog(), context.services().claimObjects().isPresent());
+  }
+
+  MirrorReconciler mirrorReconciler(BackupSnapshots snapshots) {
+    Restores restores = new Restores(context);
+    MirrorClaims claims =
+        new MirrorClaims(
+            context.catalog(),
+            restores,
+            context.services().records(),
+            context.services().claimObjects());
+    return new MirrorReconciler(
+        context.cluster(),
+        context.catalog(),
+        context.histories(),
+        new Targets(context),
+        context.environment(),
+        new MirrorFollower(context.catalog(), switchovers(), snapshots, claims),
+        new MirrorFailover(
+            context.catalog(),
+            context.services().records(),
+            restores,
+            new Backups(context),
+            succession(),
+            claims,
+            context.events()),
+        new MirrorHandover(
+            restores,
+            switchovers(),
+            new Targets(context),
+            context.histories(),
+            mirrorHolds(),
+            context::deadline,
+            context.events()));
   }
 
   NamespacePlanner namespacePlanner(Predicate<VolumeRecord> bound) {
@@ -143,7 +193,8 @@ record BackupWiring(BackupContext context) {
         switchoverSteps(snapshots),
         switchovers(),
         new Targets(context),
-        snapshots);
+        snapshots,
+        mirrorHolds());
   }
 
   RetentionPlan retentionPlan(RepeatedSnapshots repeats, String name, ScheduleRecord schedule) {

@@ -18,6 +18,8 @@ import io.ashlar.controller.state.backup.Attempt;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.BackupRecord.Phase;
 import io.ashlar.controller.state.backup.BackupRecord.Verification;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.store.Records;
@@ -201,12 +203,16 @@ public record Backups(BackupContext context) {
   }
 
   /**
-   * Backs up a snapshot that holds exactly another volume's final backup. It is taken already,
-   * since the volume may be written to at any time from now on. Idempotent.
+   * Backs up a snapshot that holds exactly the backup that a standby has applied. It is taken
+   * already, since the volume may be written to at any time from now on. Idempotent.
+   *
+   * @param ofFinal whether that backup is final. Only then may other standbys follow this volume.
    */
   @Internal
-  public void createBaseline(VolumeRecord volume, VolumeSnapshot taken, BackupRecord sameAs) {
-    String name = nameFor("promoted-" + sameAs.id().split("-")[2], volume);
+  public void createBaseline(VolumeRecord volume, VolumeSnapshot taken, boolean ofFinal) {
+    Restore restore = RestoreChanges.of(volume);
+    String applied = restore.applied().orElseThrow().backup();
+    String name = nameFor("promoted-" + applied.split("-")[2], volume);
     String key = VolumeKeys.ofName(name);
     Manifest draft =
         new Manifest(
@@ -218,8 +224,8 @@ public record Backups(BackupContext context) {
             Manifests.volume(volume),
             Manifests.point(volume, taken),
             Manifest.Content.NONE,
-            "",
-            sameAs.id(),
+            ofFinal ? "" : Manifest.FORKED,
+            ofFinal ? applied : "",
             lineage(context.histories().restored(volume, true)),
             Optional.empty());
     var _ =
@@ -228,7 +234,8 @@ public record Backups(BackupContext context) {
             .backups
             .create(
                 key,
-                BackupRecord.wanted(sameAs.target(), draft, new BackupRecord.Options(false, true))
+                BackupRecord.wanted(
+                        restore.source().target(), draft, new BackupRecord.Options(false, true))
                     .in(Phase.RUNNING, draft));
   }
 

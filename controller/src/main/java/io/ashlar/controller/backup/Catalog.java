@@ -18,6 +18,7 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.state.backup.internal.MirrorRecord;
 import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
@@ -39,13 +40,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The records of backups, targets and schedules. A backup made here is keyed by the hash of its
- * name, which makes creation idempotent; one found in a target is keyed by its id.
+ * The records of backups, targets, schedules and mirrors. A backup made here is keyed by the hash
+ * of its name, which makes creation idempotent; one found in a target is keyed by its id.
  */
 public final class Catalog implements AutoCloseable {
   @Internal public final Records<BackupRecord> backups;
   @Internal public final Records<TargetRecord> targets;
   @Internal public final Records<ScheduleRecord> schedules;
+  @Internal public final Records<MirrorRecord> mirrors;
 
   /** Requests that wait for a listing, so that their retries do not start another one. */
   final Set<String> listingRequestedFor =
@@ -64,6 +66,7 @@ public final class Catalog implements AutoCloseable {
     backups = new Records<>(store, Collection.BACKUPS, BackupRecord.class, levelReached);
     targets = new Records<>(store, Collection.TARGETS, TargetRecord.class, levelReached);
     schedules = new Records<>(store, Collection.SCHEDULES, ScheduleRecord.class, levelReached);
+    mirrors = new Records<>(store, Collection.MIRRORS, MirrorRecord.class, levelReached);
   }
 
   /** Called periodically, so that missing definitions do not keep a controller from starting. */
@@ -100,7 +103,7 @@ public final class Catalog implements AutoCloseable {
   }
 
   private List<CachedRecords<?>> caches() {
-    return List.of(backups.cached(), targets.cached(), schedules.cached());
+    return List.of(backups.cached(), targets.cached(), schedules.cached(), mirrors.cached());
   }
 
   /** A consistent read. */
@@ -221,7 +224,8 @@ public final class Catalog implements AutoCloseable {
     return named(targets, "backup target", name);
   }
 
-  static <T> Versioned<T> named(Records<T> records, String kind, String name) {
+  @Internal
+  public static <T> Versioned<T> named(Records<T> records, String kind, String name) {
     requireName(kind, name);
     return records
         .get(name)
@@ -229,7 +233,8 @@ public final class Catalog implements AutoCloseable {
             () -> new RefusedException(Kind.NOT_FOUND, "%s '%s' does not exist", kind, name));
   }
 
-  static void requireName(String kind, String name) {
+  @Internal
+  public static void requireName(String kind, String name) {
     require(
         name != null && name.matches("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?"),
         "invalid %s name '%s': use up to 63 lowercase letters, digits and '-'",

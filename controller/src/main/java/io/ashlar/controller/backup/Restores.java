@@ -9,6 +9,7 @@ import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.RestoreJob;
 import io.ashlar.control.v1.VolumeAccess;
 import io.ashlar.controller.csi.internal.CsiCalls;
+import io.ashlar.controller.internal.mirror.Mirrors;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.restore.NamespacePlan;
@@ -69,14 +70,25 @@ public record Restores(BackupContext context) {
   /** With the backup's parameters as defaults. Repeating it retries a failed restore at once. */
   public VolumeRecord create(
       VolumeRequest request, BackupRecord backup, boolean standby, String keySecret) {
+    return create(request, backup, context.catalog().readableIn(backup, 0), standby, keySecret);
+  }
+
+  /** A standby that follows this one of the targets that hold the backup. */
+  @Internal
+  public VolumeRecord createStandby(
+      VolumeRequest request, BackupRecord backup, String target, String keySecret) {
+    return create(request, backup, target, true, keySecret);
+  }
+
+  private VolumeRecord create(
+      VolumeRequest request,
+      BackupRecord backup,
+      String target,
+      boolean standby,
+      String keySecret) {
     Restore restore =
         Restore.begin(
-            new Restore.Source(
-                backup.id(),
-                context.catalog().readableIn(backup, 0),
-                backup.volumeId(),
-                keySecret,
-                false),
+            new Restore.Source(backup.id(), target, backup.volumeId(), keySecret, false),
             standby ? Phase.STANDBY : Phase.RESTORING);
     VolumeRecord volume =
         create(
@@ -154,6 +166,12 @@ public record Restores(BackupContext context) {
       context.wiring().finalBackups().tryWithdraw(volume);
     }
     return update(volume, now -> promoted(now, how));
+  }
+
+  /** Changes a standby and promotes it as it then is, in one change of its record. */
+  @Internal
+  public VolumeRecord promoteAfter(VolumeRecord standby, UnaryOperator<VolumeRecord> change) {
+    return update(standby, now -> promoted(change.apply(now), Promotion.NOW));
   }
 
   private VolumeRecord promoted(VolumeRecord volume, Promotion how) {
@@ -255,6 +273,12 @@ public record Restores(BackupContext context) {
                 .setBlank(applying.blank())
                 .setApplied(restore.applied().map(Restore.Applied::backup).orElse(""))
                 .setNextSection(applying.nextSection()));
+  }
+
+  /** Standbys that advance and are promoted together. */
+  @Internal
+  public Mirrors mirrors() {
+    return context.wiring().mirrors();
   }
 
   /** Restores that also create a claim. */

@@ -20,7 +20,8 @@ public interface ClusterStore extends AutoCloseable {
     CONTROLLERS,
     BACKUPS,
     TARGETS,
-    SCHEDULES
+    SCHEDULES,
+    MIRRORS
   }
 
   /**

@@ -15,6 +15,7 @@ import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.ReadFilesReply;
 import io.ashlar.control.v1.ReadFilesRequest;
 import io.ashlar.control.v1.ReadManifestRequest;
+import io.ashlar.control.v1.RestoreJob;
 import io.ashlar.control.v1.SyncKeysRequest;
 import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.control.v1.VolumeAccess;
@@ -275,6 +276,34 @@ final class ModelMovers implements NodeChannels {
     return State.DONE;
   }
 
+  /** A restore's coordinator carries a pending rollback out before it serves. */
+  private boolean awaitsRollback(Job job, VolumeId volume, OptionalLong generation) {
+    boolean pending =
+        world.records().stream()
+            .anyMatch(it -> it.id().equals(volume) && it.membership().rollback() != 0);
+    Optional<ModelCoordinator> own =
+        Optional.ofNullable(job.node.coordinators.get(volume))
+            .filter(it -> it.generation.equals(generation));
+    if (pending && own.isEmpty()) {
+      job.node.coordinators.put(
+          volume, new ModelCoordinator(world, job.node, world.truth(volume), generation));
+    } else if (!pending) {
+      own.ifPresent(it -> world.exclusively(it::close));
+    }
+    return pending;
+  }
+
+  /** A repeated job finds its own result. */
+  private void countDownload(RestoreJob job, long token, Manifest backup) {
+    if (job.getApplied().isEmpty() && !job.getBlank()) {
+      world.count("standbys_rewritten");
+    } else if (target.tokens.containsKey(job.getApplied())
+        && token != target.tokens.get(job.getApplied())
+        && token != target.tokens.get(backup.id())) {
+      world.count("increments_on_other_data");
+    }
+  }
+
   private State restore(Job job) {
     VolumeAccess access = job.spec.getRestore().getVolume();
     VolumeId volume = new VolumeId(access.getVolumeId());
@@ -287,6 +316,9 @@ final class ModelMovers implements NodeChannels {
     ModelReplica replica = job.node.replicas.get(volume);
     if (!attached || replica == null || !replica.isWhole()) {
       return interrupted(job, "the volume is fenced or lost");
+    }
+    if (awaitsRollback(job, volume, OptionalLong.of(access.getGeneration()))) {
+      return State.RUNNING;
     }
     Manifest backup = Manifest.parse(job.spec.getRestore().getManifest());
     if (target.damaged.contains(backup.id()) || !target.manifests.containsKey(backup.id())) {
@@ -309,6 +341,7 @@ final class ModelMovers implements NodeChannels {
     if (replica.storedBytes < total) {
       return State.RUNNING;
     }
+    countDownload(job.spec.getRestore(), replica.volume.content.token(), backup);
     restored.put(volume.value(), backup.id());
     replica.volume.content.bytes = total;
     replica.volume.content.write(target.tokens.get(backup.id()));

@@ -11,6 +11,7 @@ enum Preset {
   CLONES,
   MIGRATIONS,
   NETWORK,
+  MIRRORS,
   EXPAND;
 
   Runnable scenario(ClusterRun run) {
@@ -21,6 +22,7 @@ enum Preset {
       case DRILLS -> new DrillScenario(run)::run;
       case CLONES -> new CloneScenario(run)::run;
       case MIGRATIONS -> new MigrationScenario(run)::run;
+      case MIRRORS -> new MirrorScenario(run)::run;
       case NETWORK -> new NetworkScenario(run)::run;
       case EXPAND -> new AutoExpandScenario(run)::run;
     };

@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.trust.Revocations;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.state.backup.internal.MirrorRecord;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeId;
@@ -44,6 +45,7 @@ final class StoredSchemaTest {
     describe("backup", BackupRecord.class, lines);
     describe("target", TargetRecord.class, lines);
     describe("schedule", ScheduleRecord.class, lines);
+    describe("mirror", MirrorRecord.class, lines);
     describe("age", StoreAge.class, lines);
     describe("features", FeatureRecord.class, lines);
     describe(

@@ -103,6 +103,8 @@ public enum Feature {
   CREDENTIAL_RENEWAL(5),
   /** Azure targets can use the node daemons' workload identity. */
   AZURE_WORKLOAD_IDENTITY(5),
+  /** Mirrors of applications, and the baseline of a failover. */
+  MIRRORS(5),
   /** The cluster records which of its keys a user has saved. */
   KEY_COPIES(5),
   /** Nodes probe the quality of their links, and the controller acts on their reports. */

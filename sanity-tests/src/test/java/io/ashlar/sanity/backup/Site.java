@@ -97,11 +97,15 @@ public final class Site {
         path, "-H content-type:application/json -d '" + JSON.writeValueAsString(body) + "'");
   }
 
-  /** Faster than the command line, for set-up. */
   void schedule(String schedule, Map<String, ?> spec) throws Exception {
+    put("/schedules/" + schedule, spec);
+  }
+
+  /** Faster than the command line, for set-up. */
+  void put(String path, Map<String, ?> spec) throws Exception {
     JsonNode saved =
         request(
-            "/schedules/" + schedule,
+            path,
             "-X PUT -H content-type:application/json -d '" + JSON.writeValueAsString(spec) + "'");
     assertThat(saved.has("spec")).as("%s", saved).isTrue();
   }

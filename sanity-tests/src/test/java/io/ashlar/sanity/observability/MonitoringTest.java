@@ -79,6 +79,8 @@ final class MonitoringTest {
     prometheus.awaitData("ashlar_backup_age_seconds{claim='postgres'}");
     cli("backup restore first standby --standby");
     prometheus.awaitData("ashlar_standby_age_seconds");
+    cli("mirror set idle --primary --target=nfs --volume=idle");
+    prometheus.awaitData("ashlar_mirror_primary == 1");
     String drilled =
         "schedule set drilled --keep=1 --target=nfs --drill=verify --volume=" + database.id();
     cluster.cli(

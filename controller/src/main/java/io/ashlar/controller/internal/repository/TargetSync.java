@@ -52,8 +52,8 @@ public final class TargetSync {
   private final PendingNotes pendingNotes;
   private final Map<String, Long> listedNanos = new ConcurrentHashMap<>();
 
-  /** By target. Notes that it has refused wait for its periodic listing. */
-  private final Map<String, List<String>> offeredNotes = new ConcurrentHashMap<>();
+  /** By target, their hashes. Notes that it has refused wait for its periodic listing. */
+  private final Map<String, List<Integer>> offeredNotes = new ConcurrentHashMap<>();
 
   /** Moves to another node after a failure. */
   private final Map<String, Integer> turns = new ConcurrentHashMap<>();
@@ -84,7 +84,11 @@ public final class TargetSync {
         || cluster.platform().nanos() - last > TimeUnit.SECONDS.toNanos(seconds)
         || !offeredNotes
             .getOrDefault(stored.key(), List.of())
-            .containsAll(notesFor(stored.key(), target));
+            .containsAll(hashes(notesFor(stored.key(), target)));
+  }
+
+  private static List<Integer> hashes(List<String> notes) {
+    return notes.stream().map(String::hashCode).toList();
   }
 
   private List<String> notesFor(String name, TargetRecord target) {
@@ -118,7 +122,7 @@ public final class TargetSync {
 
   private TargetRecord list(String name, TargetRecord target) {
     List<String> notes = notesFor(name, target);
-    offeredNotes.put(name, notes);
+    offeredNotes.put(name, hashes(notes));
     try {
       NodeId node =
           Movers.pick(movers.all(), turns.getOrDefault(name, 0))

@@ -13,6 +13,7 @@ import io.ashlar.controller.internal.repository.TargetCredentials;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.schedule.DrillRunner;
 import io.ashlar.controller.internal.schedule.Drills;
+import io.ashlar.controller.internal.standby.MirrorHolds;
 import io.ashlar.controller.internal.standby.SwitchoverSteps;
 import io.ashlar.controller.internal.standby.Switchovers;
 import io.ashlar.controller.internal.volume.SizeRange;
@@ -58,7 +59,8 @@ public record RestoreReconciler(
     SwitchoverSteps switchoverSteps,
     Switchovers switchovers,
     Targets targets,
-    BackupSnapshots snapshots) {
+    BackupSnapshots snapshots,
+    MirrorHolds mirrorHolds) {
   public boolean wanted(VolumeRecord volume) {
     return volume.visible()
         && volume.operations().fencing().isEmpty()
@@ -251,7 +253,7 @@ public record RestoreReconciler(
   }
 
   private Optional<BackupRecord> next(VolumeRecord standby) {
-    return catalog.following(standby, RestoreChanges.of(standby)).next();
+    return mirrorHolds.next(standby);
   }
 
   private VolumeRecord attached(VolumeRecord volume) {

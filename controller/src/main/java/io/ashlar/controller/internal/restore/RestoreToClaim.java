@@ -13,7 +13,9 @@ import io.ashlar.controller.internal.tenancy.DataAccess;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.OriginalClaim;
 import java.util.Map;
 import java.util.Optional;
@@ -94,23 +96,34 @@ public record RestoreToClaim(
       String keySecret,
       Optional<BackupRecord> backup,
       Function<VolumeRequest, VolumeRecord> creator) {
-    Matcher name = CLAIM.matcher(claim);
-    require(
-        name.matches(), "invalid claim '%s': expected NAMESPACE/NAME, such as shop/data", claim);
-    ClaimClass chosen =
-        environment.claimClass(
-            new ClaimClass.Request(
-                name.group(1),
-                name.group(2),
-                storageClass,
-                request.name(),
-                request.uses().getFirst(),
-                keySecret,
-                backup.flatMap(it -> OriginalClaim.of(it, claim))));
+    Wanted wanted = new Wanted(claim, storageClass, keySecret, backup);
+    ClaimClass chosen = classOf(request.name(), request.uses().getFirst(), wanted);
     ParameterLocks.requireKeptInClass(chosen.parameters(), request.parameters());
     ClaimObjects claims = objects.orElseThrow();
     new DataAccess(objects)
         .admitNewClaim(chosen.template(), request.name(), request.size().requiredBytes());
+    VolumeRecord volume = creator.apply(inClass(request, chosen, backup));
+    claims.bind(chosen.template(), volume);
+    return volume;
+  }
+
+  /**
+   * A claim that is to be created.
+   *
+   * @param claim NAMESPACE/NAME
+   * @param backup describes the original claim
+   */
+  public record Wanted(
+      String claim, String storageClass, String keySecret, Optional<BackupRecord> backup) {}
+
+  /** The request for a volume that gets its claim later. Creates nothing. */
+  public VolumeRequest inClass(VolumeRequest request, Wanted wanted) {
+    return inClass(
+        request, classOf(request.name(), request.uses().getFirst(), wanted), wanted.backup());
+  }
+
+  private static VolumeRequest inClass(
+      VolumeRequest request, ClaimClass chosen, Optional<BackupRecord> backup) {
     Map<String, String> parameters = new TreeMap<>(chosen.parameters());
     backup.ifPresent(
         it ->
@@ -120,11 +133,28 @@ public record RestoreToClaim(
                     chosen.parameters(),
                     it.manifest().volume().parameters())));
     parameters.putAll(request.parameters());
-    VolumeRecord volume =
-        creator.apply(
-            VolumeRequest.of(
-                request.name(), request.size(), request.uses().getFirst(), parameters));
-    claims.bind(chosen.template(), volume);
-    return volume;
+    return VolumeRequest.of(request.name(), request.size(), request.uses().getFirst(), parameters);
+  }
+
+  /** The claim of such a volume. Creates nothing. */
+  public ClaimTemplate templateFor(VolumeRecord volume, Wanted wanted) {
+    return classOf(volume.spec().name(), volume.spec().uses().getFirst(), wanted).template();
+  }
+
+  private ClaimClass classOf(String volumeName, VolumeUse use, Wanted wanted) {
+    Matcher name = CLAIM.matcher(wanted.claim());
+    require(
+        name.matches(),
+        "invalid claim '%s': expected NAMESPACE/NAME, such as shop/data",
+        wanted.claim());
+    return environment.claimClass(
+        new ClaimClass.Request(
+            name.group(1),
+            name.group(2),
+            wanted.storageClass(),
+            volumeName,
+            use,
+            wanted.keySecret(),
+            wanted.backup().flatMap(it -> OriginalClaim.of(it, wanted.claim()))));
   }
 }

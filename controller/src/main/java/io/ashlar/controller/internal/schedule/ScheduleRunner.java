@@ -6,6 +6,7 @@ import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.backup.internal.Movers;
+import io.ashlar.controller.internal.standby.MirrorHolds;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
@@ -141,6 +142,8 @@ public final class ScheduleRunner {
     }
     List<VolumeRecord> volumes = Schedules.takeable(matching);
     if (volumes.isEmpty()
+        || (!spec.target().isEmpty()
+            && volumes.stream().anyMatch(it -> MirrorHolds.isBeingDemoted(catalog, it)))
         || (spec.group() && matching.stream().anyMatch(ScheduleRunner::isSwitching))) {
       return schedule.ran(now).withMessage("");
     }

@@ -133,7 +133,7 @@ public record Standby(
    * The schedule may be in another cluster, so its interval is read from its backups. The longest
    * one allows for nights and weekends.
    */
-  private Duration ageMax() {
+  public Duration ageMax() {
     List<BackupRecord> scheduled =
         backups.stream().filter(it -> !it.manifest().schedule().isEmpty()).toList();
     return scheduled.stream()

@@ -21,7 +21,7 @@ public record Succession(
   private static final String PROMOTED = "promoted";
 
   /** Whether the volume may be written from now on. Blocks. */
-  boolean claim(String target, VolumeRecord volume, String finalBackup, boolean cancelling) {
+  public boolean claim(String target, VolumeRecord volume, String finalBackup, boolean cancelling) {
     // The group first, so that a cancellation and a promotion do not divide it between them.
     String outcome = cancelling ? CANCELLED : PROMOTED;
     return catalog

@@ -128,7 +128,7 @@ public record SwitchoverSteps(
     String name = RestoreChanges.fallbackName(volume).orElseThrow();
     SnapshotChanges.taken(volume, name, false)
         .ifPresentOrElse(
-            it -> backups.createBaseline(volume, it, last.get()),
+            it -> backups.createBaseline(volume, it, true),
             () -> snapshots.take(name, List.of(volume.id().value())));
     return false;
   }

@@ -2,6 +2,7 @@ package io.ashlar.controller.internal.status;
 
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.schedule.DrillState;
@@ -34,73 +35,79 @@ final class BackupFindings {
     List<BackupRecord> backups = new Backups(context).list();
     List<DrillState> drills = new Schedules(context).drills();
     BackupRemedies remedies = new BackupRemedies(context.catalog(), volumes);
-    return Stream.of(
-            unavailable(new Targets(context)),
-            expiring(new Targets(context)),
-            count(
-                new Schedules(context).list(),
-                it -> !it.value().message().isEmpty(),
-                FindingCode.SCHEDULE_FAILED,
-                "Schedules whose last run had a problem",
-                "ashlar schedule list",
-                remedies::of),
-            count(
-                backups,
-                it ->
-                    !it.damaged()
-                        && (it.phase() == BackupRecord.Phase.FAILED || it.attempt().stuck()),
-                FindingCode.BACKUP_FAILED,
-                "Failed backups",
-                "ashlar backup list",
-                remedies::of),
-            damaged(backups, remedies),
-            drills(
-                drills,
-                DrillState::failure,
-                FindingCode.DRILL_FAILED,
-                "Volumes whose last restore drill failed",
-                "Fix the cause; the next backup is drilled again. The last proven backup is kept."),
-            drills(
-                drills,
-                it ->
-                    Optional.of("two drills were due since the last one that passed")
-                        .filter(_ -> it.overdue() && it.failure().isEmpty()),
-                FindingCode.DRILL_OVERDUE,
-                "Volumes without a recent restore drill",
-                "Restore drills run one at a time: raise the schedule's drillEvery, or verify"
-                    + " instead."),
-            demoted(volumes),
-            count(
-                volumes,
-                it -> it.visible() && RestoreChanges.hasFailed(it) && !RestoreChanges.isScratch(it),
-                FindingCode.RESTORE_FAILED,
-                "Failed restores",
-                "ashlar backup restores",
-                _ -> List.of()),
-            count(
-                volumes,
-                it -> it.visible() && isStalled(it),
-                FindingCode.RESTORE_STALLED,
-                "Restores that keep being interrupted",
-                "ashlar backup restores",
-                _ -> List.of()),
-            standbys(
-                context,
-                volumes,
-                Standby::obstacle,
-                FindingCode.STANDBY_STUCK,
-                "Standbys that cannot apply newer backups",
-                "Fix the cause. Until then, 'ashlar backup promote --now' gives the last backup"
-                    + " that was applied, if any."),
-            standbys(
-                context,
-                volumes,
-                it -> it.lateness(now),
-                FindingCode.STANDBY_OLD,
-                "Standbys with old data",
-                "Check the source's schedule and the target. If the source is gone, promote or"
-                    + " delete the standby."))
-        .flatMap(Optional::stream)
+    Stream<Finding> own =
+        Stream.of(
+                unavailable(new Targets(context)),
+                expiring(new Targets(context)),
+                count(
+                    new Schedules(context).list(),
+                    it -> !it.value().message().isEmpty(),
+                    FindingCode.SCHEDULE_FAILED,
+                    "Schedules whose last run had a problem",
+                    "ashlar schedule list",
+                    remedies::of),
+                count(
+                    backups,
+                    it ->
+                        !it.damaged()
+                            && (it.phase() == BackupRecord.Phase.FAILED || it.attempt().stuck()),
+                    FindingCode.BACKUP_FAILED,
+                    "Failed backups",
+                    "ashlar backup list",
+                    remedies::of),
+                damaged(backups, remedies),
+                drills(
+                    drills,
+                    DrillState::failure,
+                    FindingCode.DRILL_FAILED,
+                    "Volumes whose last restore drill failed",
+                    "Fix the cause; the next backup is drilled again. The last proven backup is"
+                        + " kept."),
+                drills(
+                    drills,
+                    it ->
+                        Optional.of("two drills were due since the last one that passed")
+                            .filter(_ -> it.overdue() && it.failure().isEmpty()),
+                    FindingCode.DRILL_OVERDUE,
+                    "Volumes without a recent restore drill",
+                    "Restore drills run one at a time: raise the schedule's drillEvery, or verify"
+                        + " instead."),
+                demoted(volumes),
+                count(
+                    volumes,
+                    it ->
+                        it.visible()
+                            && RestoreChanges.hasFailed(it)
+                            && !RestoreChanges.isScratch(it),
+                    FindingCode.RESTORE_FAILED,
+                    "Failed restores",
+                    "ashlar backup restores",
+                    _ -> List.of()),
+                count(
+                    volumes,
+                    it -> it.visible() && isStalled(it),
+                    FindingCode.RESTORE_STALLED,
+                    "Restores that keep being interrupted",
+                    "ashlar backup restores",
+                    _ -> List.of()),
+                standbys(
+                    context,
+                    volumes,
+                    Standby::obstacle,
+                    FindingCode.STANDBY_STUCK,
+                    "Standbys that cannot apply newer backups",
+                    "Fix the cause. Until then, 'ashlar backup promote --now' gives the last backup"
+                        + " that was applied, if any."),
+                standbys(
+                    context,
+                    volumes,
+                    it -> it.lateness(now),
+                    FindingCode.STANDBY_OLD,
+                    "Standbys with old data",
+                    "Check the source's schedule and the target. If the source is gone, promote or"
+                        + " delete the standby."))
+            .flatMap(Optional::stream);
+    return Stream.concat(own, MirrorFindings.of(new Restores(context).mirrors().list()).stream())
         .toList();
   }
 

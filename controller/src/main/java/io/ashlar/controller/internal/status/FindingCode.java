@@ -188,6 +188,17 @@ public enum FindingCode {
       "Free space on the store's disk, or repair etcd or the API server. The controller recovers by"
           + " itself.",
       "troubleshooting.md#something-is-slow-or-stuck"),
+  MIRROR_LAGGING(
+      "The instant that a mirror's standbys hold is older than the source's backup interval"
+          + " explains.",
+      "Check the source's schedule and the target. If the source is lost, run `ashlar mirror"
+          + " promote`.",
+      "mirrors.md#check-a-mirror"),
+  MIRROR_STUCK(
+      "A mirror cannot follow its source, would refuse a failover, or cannot finish a change of its"
+          + " role.",
+      "Fix the cause that `ashlar mirror get` gives.",
+      "mirrors.md#when-a-mirror-is-stuck"),
   NODE_MEMORY_LOW(
       "A node's disks and snapshots need over 85% of its heap. Past 100% it takes no new snapshots,"
           + " replicas or disks.",

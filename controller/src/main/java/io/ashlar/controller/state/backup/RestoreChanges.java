@@ -7,9 +7,12 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Sha256;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.model.Attachment;
+import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import java.util.Optional;
 
 /** The steps of a restore, each one change of the volume's record. */
@@ -168,10 +171,35 @@ public final class RestoreChanges {
   public static Optional<String> fallbackName(VolumeRecord volume) {
     return unfinished(volume)
         .flatMap(Restore::applied)
-        .map(
-            it ->
-                BackupRecord.SNAPSHOT_PREFIX
-                    + Sha256.hex(volume.id() + it.backup()).substring(0, 16));
+        .map(it -> fallbackName(volume.id(), it.backup()));
+  }
+
+  /** The same for any backup. */
+  @Internal
+  public static String fallbackName(VolumeId volume, String backup) {
+    return BackupRecord.SNAPSHOT_PREFIX + Sha256.hex(volume + backup).substring(0, 16);
+  }
+
+  /** Gives up all that a standby has applied since a backup, of which it has this snapshot. */
+  @Internal
+  public static VolumeRecord returnedTo(
+      VolumeRecord volume, VolumeSnapshot snapshot, String source, Restore.Applied backup) {
+    return with(
+        released(volume).rollingBack(snapshot),
+        of(volume).following(source).holding(Optional.of(backup)));
+  }
+
+  /** Makes a demoted volume a standby of the one that began with this snapshot of it. */
+  @Internal
+  public static VolumeRecord resynced(
+      VolumeRecord volume, VolumeSnapshot fork, BackupRecord baseline) {
+    return with(volume.rollingBack(fork), of(volume).holdingAsOf(baseline).in(Phase.STANDBY));
+  }
+
+  /** The same without such a snapshot: its next backup replaces all of its content. */
+  @Internal
+  public static VolumeRecord emptied(VolumeRecord volume, String source) {
+    return with(volume, of(volume).following(source).holding(Optional.empty()).in(Phase.STANDBY));
   }
 
   /** Gives up a half-applied backup. Without a fallback snapshot, the volume holds no backup. */

@@ -118,12 +118,12 @@ public final class KubernetesStore implements ClusterStore {
                         .update())));
   }
 
-  /**
-   * Users write targets and schedules, and kubectl and Helm track them by labels and annotations.
-   */
+  /** Users write these kinds, and kubectl and Helm track them by labels and annotations. */
   private GenericKubernetesResource keepingUserFields(
       Collection collection, GenericKubernetesResource wanted) {
-    if (collection == Collection.TARGETS || collection == Collection.SCHEDULES) {
+    if (collection == Collection.TARGETS
+        || collection == Collection.SCHEDULES
+        || collection == Collection.MIRRORS) {
       Optional.ofNullable(resources(collection).withName(wanted.getMetadata().getName()).get())
           .filter(current -> Layout.revision(current) == Layout.revision(wanted))
           .ifPresent(current -> wanted.setMetadata(current.getMetadata()));

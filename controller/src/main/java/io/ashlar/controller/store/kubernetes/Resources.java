@@ -28,7 +28,9 @@ final class Resources {
               Collection.TARGETS,
               context("AshlarBackupTarget"),
               Collection.SCHEDULES,
-              context("AshlarSchedule")));
+              context("AshlarSchedule"),
+              Collection.MIRRORS,
+              context("AshlarMirror")));
 
   private Resources() {}
 

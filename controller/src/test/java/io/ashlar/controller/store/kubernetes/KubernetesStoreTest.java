@@ -1,6 +1,7 @@
 package io.ashlar.controller.store.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.VolumeKeys;
@@ -8,6 +9,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.VolumeUsage;
 import io.ashlar.controller.state.backup.ScheduleRecord;
+import io.ashlar.controller.state.backup.internal.MirrorRecord;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.Records;
@@ -18,6 +20,8 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -120,6 +124,44 @@ public final class KubernetesStoreTest extends SharedStoreContract {
         assertThat(result.get()).isTrue();
       }
     }
+  }
+
+  @Test
+  void aMirrorThatAUserWroteIsARecordAndIsValidated() {
+    var resource =
+        server
+            .client()
+            .resource(
+                """
+                apiVersion: ashlar.io/v1alpha1
+                kind: AshlarMirror
+                metadata: {name: shop, labels: {team: shop}}
+                spec: {target: offsite, namespace: shop}
+                """);
+    resource.create();
+    Records<MirrorRecord> mirrors =
+        new Records<>(open(), Collection.MIRRORS, MirrorRecord.class, _ -> true);
+    mirrors.update("shop", it -> it.in(MirrorRecord.Phase.STANDBY));
+    for (var refused :
+        Map.of(
+                "{\"promotion\": \"now\"}", "one failover",
+                "{\"role\": \"primary\", \"resync\": true}", "one demotion",
+                "{\"namespace\": \"blog\"}", "cannot be changed",
+                "{\"volumes\": [\"db\"]}", "select either")
+            .entrySet()) {
+      assertThatThrownBy(
+              () ->
+                  resource.patch(
+                      PatchContext.of(PatchType.JSON_MERGE),
+                      "{\"spec\": " + refused.getKey() + "}"))
+          .hasMessageContaining(refused.getValue());
+    }
+    resource.patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"role\": \"primary\"}}");
+
+    MirrorRecord mirror = mirrors.get("shop").orElseThrow().value();
+    assertThat(mirror.spec().wantsPrimary()).isTrue();
+    assertThat(mirror.phase()).isEqualTo(MirrorRecord.Phase.STANDBY);
+    assertThat(resource.get().getMetadata().getLabels()).containsEntry("team", "shop");
   }
 
   @Test

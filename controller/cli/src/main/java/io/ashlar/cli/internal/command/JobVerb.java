@@ -83,7 +83,8 @@ public abstract class JobVerb extends Verb {
     }
   }
 
-  static <T extends ApiObject> T poll(Api api, Call<T> get) throws Failure, InterruptedException {
+  public static <T extends ApiObject> T poll(Api api, Call<T> get)
+      throws Failure, InterruptedException {
     while (true) {
       try {
         return api.call(get);

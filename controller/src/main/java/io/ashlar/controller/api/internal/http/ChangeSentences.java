@@ -86,6 +86,15 @@ final class ChangeSentences {
           entry("POST /schedules/{name}/retry", "Repeated the last run of schedule {name}"),
           entry("POST /schedules/{name}/expire", "Ended the grace period of schedule {name}"),
           entry("POST /volumes/{volume}/acknowledge-fork", "Chose the volume over its forks"),
+          entry("PUT /mirrors/{name}", "Saved mirror {name}[ with the role {role}]"),
+          entry(
+              "POST /mirrors/{name}/promote",
+              "Requested the failover of mirror {name}[, without its target{?now}][, without the"
+                  + " missing claims{?partial}]"),
+          entry(
+              "POST /mirrors/{name}/demote",
+              "Requested the demotion of mirror {name}[, with a resync{?resync}]"),
+          entry("DELETE /mirrors/{name}", "Removed mirror {name}"),
           entry("DELETE /schedules/{name}", "Removed schedule {name}"),
           entry(
               "POST /recovery",

@@ -9,6 +9,7 @@ import io.ashlar.cli.internal.client.generated.Backup;
 import io.ashlar.cli.internal.client.generated.BackupTarget;
 import io.ashlar.cli.internal.client.generated.Claim;
 import io.ashlar.cli.internal.client.generated.Disk;
+import io.ashlar.cli.internal.client.generated.Mirror;
 import io.ashlar.cli.internal.client.generated.Node;
 import io.ashlar.cli.internal.client.generated.Operation;
 import io.ashlar.cli.internal.client.generated.Operations;
@@ -39,18 +40,27 @@ final class ClusterNames {
   }
 
   private static final Map<String, Source> SOURCES =
-      Map.of(
-          "volume", api -> volumes(api).map(VolumeView::displayName),
-          "namespace", api -> volumes(api).flatMap(it -> it.claim().stream()).map(Claim::namespace),
-          "snapshot",
-              api -> api.all(Operations.listSnapshots(), Snapshot::id).stream().map(Snapshot::name),
-          "backup", api -> api.all(Operations.listBackups(), Backup::id).stream().map(Backup::name),
-          "trash", api -> items(api, Operations.listTrash()).map(TrashView::displayName),
-          "node", api -> items(api, Operations.listNodes()).map(Node::name),
-          "disk", api -> items(api, Operations.listDisks()).map(Disk::id),
-          "schedule", api -> items(api, Operations.listSchedules()).map(Schedule::name),
-          "target", api -> items(api, Operations.listBackupTargets()).map(BackupTarget::name),
-          "operation", api -> items(api, Operations.listOperations()).map(Operation::id));
+      Map.ofEntries(
+          Map.entry("volume", api -> volumes(api).map(VolumeView::displayName)),
+          Map.entry(
+              "namespace",
+              api -> volumes(api).flatMap(it -> it.claim().stream()).map(Claim::namespace)),
+          Map.entry(
+              "snapshot",
+              api ->
+                  api.all(Operations.listSnapshots(), Snapshot::id).stream().map(Snapshot::name)),
+          Map.entry(
+              "backup",
+              api -> api.all(Operations.listBackups(), Backup::id).stream().map(Backup::name)),
+          Map.entry("trash", api -> items(api, Operations.listTrash()).map(TrashView::displayName)),
+          Map.entry("node", api -> items(api, Operations.listNodes()).map(Node::name)),
+          Map.entry("disk", api -> items(api, Operations.listDisks()).map(Disk::id)),
+          Map.entry("schedule", api -> items(api, Operations.listSchedules()).map(Schedule::name)),
+          Map.entry("mirror", api -> items(api, Operations.listMirrors()).map(Mirror::name)),
+          Map.entry(
+              "target", api -> items(api, Operations.listBackupTargets()).map(BackupTarget::name)),
+          Map.entry(
+              "operation", api -> items(api, Operations.listOperations()).map(Operation::id)));
 
   private ClusterNames() {}
 

@@ -130,7 +130,8 @@ public final class UsageErrors implements IParameterExceptionHandler {
               + " docs/get-data-back.md says how.";
       case "volume expand", "volume grow" ->
           "Raise the claim's request, or use 'ashlar volume resize'.";
-      case "schedule create", "backup target create", "backup target add" -> "'set' creates one.";
+      case "schedule create", "mirror create", "backup target create", "backup target add" ->
+          "'set' creates one.";
       case "schedule edit", "backup target edit" -> "'update' changes single fields.";
       case String verb when Invocation.LEADING_VERBS.contains(verb) ->
           "Follow it with a kind of object, such as volume, snapshot, backup or node.";
