@@ -53,6 +53,11 @@ final class FuseAnswers {
     channel.write(vectors.clear().add(address, BODY + 24));
   }
 
+  /** Whether a reply could not be written. */
+  boolean hasFailed() {
+    return failureLogged;
+  }
+
   private void header(int lengthBytes, int error, long unique) {
     out.putInt(0, lengthBytes).putInt(4, error).putLong(8, unique);
   }

@@ -80,12 +80,18 @@ public final class FuseFrontend implements FrontEnd {
 
   private final FuseOptions options;
   private final DescriptorKeeper keeper;
+  private final FuseHandover handover;
   private final DeviceTeardown teardown;
   private final FuseMemory memory = new FuseMemory(REQUEST_BYTES_MAX, VOLUME_BYTES_MAX);
   private final Map<VolumeId, FuseVolume> volumes = new ConcurrentHashMap<>();
 
   public FuseFrontend(FuseOptions options, DescriptorKeeper keeper) {
+    this(options, keeper, new FuseHandover(keeper, true, FuseHandover.DRAIN_TIMEOUT));
+  }
+
+  FuseFrontend(FuseOptions options, DescriptorKeeper keeper, FuseHandover handover) {
     this.options = options;
+    this.handover = handover;
     this.keeper = keeper;
     this.teardown = new DeviceTeardown(options);
   }
@@ -95,13 +101,13 @@ public final class FuseFrontend implements FrontEnd {
     return keeper.list().stream().map(Held::key).toList();
   }
 
-  /** FUSE_NOTIFY_RESEND, which a takeover needs, came with Linux 6.9. */
+  /** FUSE_NOTIFY_RESEND, which a takeover after a crash needs, came with Linux 6.9. */
   public static KernelSupport probe() {
     return KernelVersion.running().isAtLeast(6, 9)
         ? KernelSupport.FULL
         : new KernelSupport(
             KernelSupport.Level.NO_RESTART,
-            "below Linux 6.9, a restart of the node daemon breaks this node's mounts");
+            "below Linux 6.9, a crash of the node daemon breaks this node's mounts");
   }
 
   @Override
@@ -170,19 +176,19 @@ public final class FuseFrontend implements FrontEnd {
 
   private Optional<FuseVolume> resumeOrClear(Exposure exposure) throws IOException {
     HeldKey wanted = new HeldKey(exposure.volume(), exposure.generation());
-    boolean usable = false;
+    Optional<FuseMetadata> usable = Optional.empty();
     for (Held held : keeper.list()) {
       if (held.key().equals(wanted) && isUsable(held)) {
-        usable = true;
+        usable = Optional.of(FuseMetadata.decode(held.metadata()));
       } else if (held.key().volume().equals(exposure.volume())) {
         log.info(
             "stale device volume={} generation={}", exposure.volume(), held.key().generation());
         tearDownHeld(held.key());
       }
     }
-    if (usable) {
+    if (usable.isPresent()) {
       teardown.clearOthers(wanted);
-      Optional<FuseVolume> resumed = resume(exposure, wanted);
+      Optional<FuseVolume> resumed = resume(exposure, wanted, usable.get());
       if (resumed.isPresent()) {
         return resumed;
       }
@@ -204,7 +210,7 @@ public final class FuseFrontend implements FrontEnd {
   }
 
   /** Nothing if the kernel does not send again what the earlier process has left unanswered. */
-  private Optional<FuseVolume> resume(Exposure exposure, HeldKey key) throws IOException {
+  private Optional<FuseVolume> resume(Exposure exposure, HeldKey key, FuseMetadata left) throws IOException {
     LoopDevices.Loop loop = LoopDevices.find(fileName(key)).orElseThrow();
     List<FuseChannel> channels = keeper.take(key).stream().map(FuseChannel::ofDescriptor).toList();
     // The kernel still believes in the size that it was told; a new one is announced below.
@@ -212,7 +218,7 @@ public final class FuseFrontend implements FrontEnd {
     FuseVolume resumed = assembled(exposure, key, file, channels);
     resumed.boundTo(loop);
     try {
-      resumed.server().start(true);
+      handover.takeOver(resumed, left);
     } catch (IOException refused) {
       log.error(
           "device cannot be taken over, its users get errors volume={}", key.volume(), refused);
@@ -272,15 +278,7 @@ public final class FuseFrontend implements FrontEnd {
           LoopDevices.bind(
               mountPoint.resolve(fileName(key)), exposure.readOnly(), exposure.sectorBytes()));
       // Only now: the next process pairs a held connection with the newest loop device of its name.
-      keeper.hold(
-          new Held(key, new FuseMetadata(FuseInit.CONTRACT).encode()),
-          channels.stream().map(FuseChannel::descriptor).toList());
-      if (!file.survivesRestarts()) {
-        log.warn(
-            "this kernel (older than 6.9) cannot hand a device to the next process: if the node"
-                + " daemon restarts, its users get errors volume={}",
-            key.volume());
-      }
+      handover.created(created);
     } catch (IOException | RuntimeException failed) {
       abandonAfter(failed, created);
       throw failed;
@@ -336,6 +334,11 @@ public final class FuseFrontend implements FrontEnd {
     DeviceGrowth.grow(volume.loop().index(), file, newSizeBytes);
     volume.grown(newSizeBytes);
     log.info("device grown volume={} sizeBytes={}", volume.volume(), newSizeBytes);
+  }
+
+  @Override
+  public void stop() {
+    handover.stop();
   }
 
   // ---- taking down
@@ -413,6 +416,7 @@ public final class FuseFrontend implements FrontEnd {
 
   /** The file system is already unmounted. */
   private void finish(FuseVolume volume) throws IOException {
+    handover.forget(volume);
     try {
       volume.server().end();
     } finally {

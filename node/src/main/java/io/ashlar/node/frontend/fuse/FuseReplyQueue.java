@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Batches one connection's replies to block requests until the end of the loop's turn. A single
- * reply wakes the softirq thread and the client, which both preempt the loop. If the process dies
- * with replies queued, the kernel resends their requests. Loop thread only.
+ * reply wakes the softirq thread and the client, which both preempt the loop. Loop thread only.
  */
 final class FuseReplyQueue {
   private static final Logger log = LoggerFactory.getLogger(FuseReplyQueue.class);
@@ -98,6 +97,11 @@ final class FuseReplyQueue {
   private void endOfTurn() {
     flushDue = false;
     flush();
+  }
+
+  /** Whether a reply could not be written. */
+  boolean hasFailed() {
+    return failureLogged;
   }
 
   /** Writes the queued replies. They are dropped if the channel is closed. */

@@ -16,6 +16,8 @@ final class FuseRequests {
   private final FuseMemory.Share share;
   private final Consumer<BlockRequest> device;
   private final FuseAnswers answers = new FuseAnswers();
+  private int inFlight;
+  private Runnable onIdle = () -> {};
 
   FuseRequests(
       FuseChannel channel,
@@ -43,6 +45,19 @@ final class FuseRequests {
     }
   }
 
+  /** Runs the action once every request so far has its reply, at least in the queue. */
+  void whenIdle(Runnable action) {
+    onIdle = action;
+    if (inFlight == 0) {
+      action.run();
+    }
+  }
+
+  /** Whether a reply that bypasses the queue could not be written. */
+  boolean hasFailed() {
+    return answers.hasFailed();
+  }
+
   private void submit(ByteBuffer request, long unique) {
     BlockRequest translated =
         switch (FuseWire.opcode(request)) {
@@ -55,6 +70,7 @@ final class FuseRequests {
     if (translated == null) {
       answers.error(channel, unique, FuseWire.EOPNOTSUPP);
     } else {
+      inFlight++;
       device.accept(translated);
     }
   }
@@ -107,6 +123,7 @@ final class FuseRequests {
         (status, data) -> {
           if (status == Status.OK) {
             replies.written(unique, size);
+            replied();
           } else {
             complete(unique, status, data);
           }
@@ -117,12 +134,19 @@ final class FuseRequests {
   private void complete(long unique, Status status, Payload data) {
     if (status == Status.OK && data != null) {
       replies.data(unique, data);
-      return;
+    } else {
+      if (data != null) {
+        data.release();
+      }
+      replies.status(unique, errno(status));
     }
-    if (data != null) {
-      data.release();
+    replied();
+  }
+
+  private void replied() {
+    if (--inFlight == 0) {
+      onIdle.run();
     }
-    replies.status(unique, errno(status));
   }
 
   private static int errno(Status status) {

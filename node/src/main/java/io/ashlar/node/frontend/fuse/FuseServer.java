@@ -9,6 +9,7 @@ import io.ashlar.sys.FuseChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads one FUSE connection's requests on the volume's loop. The kernel queues them until {@link
- * #start}, and resends to the next process whatever this one leaves without a reply.
+ * #start} and after {@link #drain}.
  */
 final class FuseServer {
   private static final Logger log = LoggerFactory.getLogger(FuseServer.class);
@@ -38,6 +39,7 @@ final class FuseServer {
   private Readiness.Watched watch;
   private long session;
   private boolean batchScheduled;
+  private boolean draining;
   private volatile boolean connected = true;
 
   /**
@@ -94,6 +96,25 @@ final class FuseServer {
     }
   }
 
+  /**
+   * Stops reading for good. Any thread.
+   *
+   * @return completes when no request is in flight, with whether the kernel got every reply
+   */
+  CompletableFuture<Boolean> drain() {
+    CompletableFuture<Boolean> drained = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          draining = true;
+          requests.whenIdle(
+              () -> {
+                replies.flush();
+                drained.complete(!replies.hasFailed() && !requests.hasFailed());
+              });
+        });
+    return drained;
+  }
+
   /** Ends the session and closes the channels, once the file system is unmounted. Any thread. */
   void end() {
     connected = false;
@@ -113,7 +134,7 @@ final class FuseServer {
   }
 
   private void serve() {
-    if (!connected || batchScheduled) {
+    if (!connected || draining || batchScheduled) {
       return;
     }
     try {

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Answers to the requests that move no data, byte by byte. */
@@ -73,7 +74,10 @@ final class FuseFileTest {
 
   @Test
   void metadataOfStrangersIsNoContract() {
-    assertThat(FuseMetadata.decode(new FuseMetadata(1).encode()).contract()).isEqualTo(1);
+    assertThat(new FuseMetadata(1, false).encode()).asString().isEqualTo("contract=1");
+    for (FuseMetadata each : List.of(new FuseMetadata(1, false), new FuseMetadata(1, true))) {
+      assertThat(FuseMetadata.decode(each.encode())).isEqualTo(each);
+    }
     assertThat(FuseMetadata.decode(new byte[] {1, 2}).contract()).isZero();
     assertThat(
             FuseMetadata.decode("contract=99999999999".getBytes(StandardCharsets.UTF_8)).contract())
