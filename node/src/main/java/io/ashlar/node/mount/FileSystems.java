@@ -89,12 +89,10 @@ public final class FileSystems {
 
   /** Grows a mounted file system to the size of its device; nothing to do is success. */
   public void grow(FileSystemKind kind, Path device, Path mountPoint) throws IOException {
-    List<String> command =
-        switch (kind) {
-          case EXT4 -> List.of("resize2fs", device.toString());
-          case XFS -> List.of("xfs_growfs", mountPoint.toString());
-        };
-    ChildProcess.require(limit, command);
+    switch (kind) {
+      case EXT4 -> ChildProcess.require(limit, List.of("resize2fs", device.toString()));
+      case XFS -> XfsGrowth.grow(mountPoint, limit);
+    }
   }
 
   /**
