@@ -210,7 +210,8 @@ public final class FuseFrontend implements FrontEnd {
   }
 
   /** Nothing if the kernel does not send again what the earlier process has left unanswered. */
-  private Optional<FuseVolume> resume(Exposure exposure, HeldKey key, FuseMetadata left) throws IOException {
+  private Optional<FuseVolume> resume(Exposure exposure, HeldKey key, FuseMetadata left)
+      throws IOException {
     LoopDevices.Loop loop = LoopDevices.find(fileName(key)).orElseThrow();
     List<FuseChannel> channels = keeper.take(key).stream().map(FuseChannel::ofDescriptor).toList();
     // The kernel still believes in the size that it was told; a new one is announced below.

@@ -52,7 +52,7 @@ final class FuseHandover {
   }
 
   /**
-   * Starts to serve the connection of an earlier process. 
+   * Starts to serve the connection of an earlier process.
    *
    * @throws IllegalStateException if this process is stopping; the connection stays as it is
    * @throws IOException if that process may have left requests that the kernel does not resend

@@ -32,7 +32,7 @@ record FrontEndCheck(Path root, String release) {
         "front-end",
         !frontEnd.equals("fuse") || isAtLeast(6, 9),
         frontEnd,
-        "No front-end here survives a node daemon restart. Use Linux 6.9 or newer, or Linux 6.1 or"
+        "No front-end here survives a node daemon crash. Use Linux 6.9 or newer, or Linux 6.1 or"
             + " newer with the nbd module.");
   }
 

@@ -63,7 +63,7 @@ public final class HostChecks {
         "kernel",
         Check.isAtLeast(release, 6, 1),
         release,
-        "Before Linux 6.1, volumes must be mounted again after a node daemon restart.");
+        "Before Linux 6.1, volumes must be mounted again after a node daemon crash.");
   }
 
   private static Check device(Path device, String module) {
