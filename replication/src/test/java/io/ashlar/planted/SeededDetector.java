@@ -23,6 +23,8 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     DRAINS("ClusterSimMain", "runDrainsSeed", 10),
     MIXED("ClusterSimMain", "runMixedSeed", 10),
     CLONES("ClusterSimMain", "runClonesSeed", 20),
+    FAMILIES("ClusterSimMain", "runFamiliesSeed", 20),
+    TARGETS("ClusterSimMain", "runTargetsSeed", 20),
     CLUSTER("ClusterSimMain", "runSeed", 5);
 
     private final String className;

@@ -186,13 +186,7 @@ final class LinkedCloneTest {
 
   @Test
   void clonesStayReadableWhileTheirSourceIsWrittenAndResyncs() {
-    assertThat(LongStream.range(0, Long.getLong("familySeeds", 2)))
-        .allSatisfy(
-            seed ->
-                new SweepChurn(cluster(seed, DiskProfile.HDD))
-                    .linked((int) (seed % 2))
-                    .beneathClones()
-                    .run());
+    assertThat(LongStream.range(0, 3)).allSatisfy(seed -> Liveness.run(FamilyChurn.FIRST_SEED + seed));
   }
 
   @Test

@@ -38,7 +38,8 @@ final class Liveness {
     Liveness run = new Liveness(rng, DiskProfile.draw(rng), LinkProfile.draw(rng));
     int level = rng.oneIn(4) ? 3 : FeatureLevel.SUPPORTED;
     try {
-      switch (rng.nextInt(15)) {
+      switch (seed >= FamilyChurn.FIRST_SEED ? -1 : rng.nextInt(15)) {
+        case -1 -> new FamilyChurn(rng, run.disk, run.link).run();
         case 0 -> run.scatteredReads(level == 3 ? 1 : 1 + rng.nextInt(4), level);
         case 1 -> run.bulkWrites(level == 3 ? 1 : 2 + rng.nextInt(5), level);
         case 2 -> run.stall(rng.oneIn(2), level);

@@ -16,8 +16,6 @@ final class SweepChurn {
   private final List<LiveVolume> sources = new ArrayList<>();
   private LiveVolume volume;
   private int changes;
-  private final List<LiveVolume> clones = new ArrayList<>();
-  private boolean cloned;
 
   SweepChurn(LiveCluster cluster) {
     cluster.skewNanosMax = LiveCluster.SECOND / 10;
@@ -37,26 +35,11 @@ final class SweepChurn {
     return this;
   }
 
-  /** The volume gets an idle linked clone in each round, which its resyncs must not disturb. */
-  SweepChurn beneathClones() {
-    cloned = true;
-    return this;
-  }
-
-  private void addClone() {
-    LiveVolume clone = volume.linkedClone(volume.snapshot(Integer.MAX_VALUE));
-    clone.detach();
-    clones.add(clone);
-    churn(rng.nextInt(3));
-  }
-
   void run() {
     LiveNode target = cluster.node(1);
     for (int round = 0; round < 4; round++) {
       churn(10);
-      if (cloned) {
-        addClone();
-      } else if (!sources.isEmpty() && rng.oneIn(4)) {
+      if (!sources.isEmpty() && rng.oneIn(4)) {
         cluster.node(rng.nextInt(2)).host.startHydration(volume.id());
         churn(rng.nextInt(6));
       }
@@ -67,13 +50,6 @@ final class SweepChurn {
       for (int step = 0; !volume.isInSync(target); step++) {
         cluster.atMost("steps of a resync", step, 3_000);
         churn(1);
-        if (cloned && volume.store(target).meta().incomplete().isPresent()) {
-          clones.forEach(
-              it -> cluster.expect(it.store(target).isComplete(), "I33: a clone lost its source"));
-          if (rng.oneIn(8)) {
-            clones.get(rng.nextInt(clones.size())).verify();
-          }
-        }
         if (rng.oneIn(200)) {
           target.losePower();
           target.start();
@@ -81,7 +57,6 @@ final class SweepChurn {
       }
       cluster.pass(3); // merges
       volume.verify();
-      clones.forEach(LiveVolume::verify);
     }
   }
 

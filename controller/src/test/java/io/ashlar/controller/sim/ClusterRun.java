@@ -35,7 +35,7 @@ final class ClusterRun {
   ClusterRun(long seed, Preset preset) {
     this.seed = seed;
     this.preset = preset;
-    world = new World(seed, preset == Preset.MIXED ? 1 : 2);
+    world = new World(seed, preset.controllers());
     world.interleaving = world.pick(List.of(0, 5, 20));
     timeline = new Timeline(world, this::afterRound);
     site = new ModelSite(world, target, writtenMillis, () -> timeline);

@@ -116,6 +116,16 @@ public final class ClusterSimMain {
     run(seed, Preset.CLONES);
   }
 
+  static void runFamiliesSeed(long seed) {
+    captureLog(false);
+    run(seed, Preset.FAMILIES);
+  }
+
+  static void runTargetsSeed(long seed) {
+    captureLog(false);
+    run(seed, Preset.TARGETS);
+  }
+
   static void runMixedSeed(long seed) {
     captureLog(false);
     run(seed, Preset.MIXED);

@@ -41,6 +41,10 @@ final class LinkedClones {
   }
 
   static VolumeRecord cloneOf(ModelSite site, VolumeId from) {
+    return cloneOf(site, from, 1);
+  }
+
+  static VolumeRecord cloneOf(ModelSite site, VolumeId from, int replicas) {
     VolumeRequest request =
         VolumeRequest.of(
                 site.newName("linked"),
@@ -48,7 +52,7 @@ final class LinkedClones {
                 SimClient.USE,
                 Map.of(
                     "ashlar.io/replicas",
-                    "1",
+                    "" + replicas,
                     "ashlar.io/clone-mode",
                     "linked",
                     "ashlar.io/keep-deleted",

@@ -198,6 +198,17 @@ final class ModelSite {
             });
   }
 
+  void awaitFeatureLevel() {
+    await(
+        "the newest feature level",
+        () ->
+            world
+                .controllers
+                .leader()
+                .filter(it -> it.cluster().volumes().allowsLevel(world.featureLevel))
+                .isPresent());
+  }
+
   void restartController() {
     timeline.get().note("controller_crashes", "");
     world.controllers.killAll();
@@ -376,6 +387,10 @@ final class ModelSite {
   }
 
   BackupRecord backUp(VolumeId volume) {
+    return backUp(volume, TARGET);
+  }
+
+  BackupRecord backUp(VolumeId volume, String target) {
     String name = newName("manual");
     String id =
         get(() ->
@@ -383,7 +398,7 @@ final class ModelSite {
                     .create(
                         new Backups.Request(
                             name,
-                            TARGET,
+                            target,
                             List.of(record(volume)),
                             "",
                             BackupRecord.Options.DEFAULT)))

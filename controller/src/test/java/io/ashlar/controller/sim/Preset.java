@@ -9,10 +9,17 @@ enum Preset {
   MIXED,
   DRILLS,
   CLONES,
+  FAMILIES,
+  TARGETS,
   MIGRATIONS,
   NETWORK,
   MIRRORS,
   EXPAND;
+
+  /** A second one doubles the cost, and matters only where controllers fail over. */
+  int controllers() {
+    return this == MIXED || this == FAMILIES || this == TARGETS ? 1 : 2;
+  }
 
   Runnable scenario(ClusterRun run) {
     return switch (this) {
@@ -21,6 +28,8 @@ enum Preset {
       case MIXED -> new MixedScenario(run)::run;
       case DRILLS -> new DrillScenario(run)::run;
       case CLONES -> new CloneScenario(run)::run;
+      case FAMILIES -> new FamilyScenario(run)::run;
+      case TARGETS -> new TargetScenario(run)::run;
       case MIGRATIONS -> new MigrationScenario(run)::run;
       case MIRRORS -> new MirrorScenario(run)::run;
       case NETWORK -> new NetworkScenario(run)::run;
