@@ -1,8 +1,8 @@
 package io.ashlar.sim;
 
-import io.ashlar.model.Snapshot;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.model.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -110,8 +110,7 @@ final class FamilyChurn {
         cluster.await("a restart", 30, () -> clones.getLast().store(target).isComplete());
       }
     }
-    clones.forEach(
-        it -> cluster.expect(it.readsSourceOn(target), "a clone is flattened unasked"));
+    clones.forEach(it -> cluster.expect(it.readsSourceOn(target), "a clone is flattened unasked"));
   }
 
   private boolean isInSyncEverywhere(LiveVolume volume) {

@@ -186,7 +186,8 @@ final class LinkedCloneTest {
 
   @Test
   void clonesStayReadableWhileTheirSourceIsWrittenAndResyncs() {
-    assertThat(LongStream.range(0, 3)).allSatisfy(seed -> Liveness.run(FamilyChurn.FIRST_SEED + seed));
+    assertThat(LongStream.range(0, 3))
+        .allSatisfy(seed -> Liveness.run(FamilyChurn.FIRST_SEED + seed));
   }
 
   @Test

@@ -124,6 +124,7 @@ public final class BackupLoops implements AutoCloseable {
           .sasExpiries
           .due(context.catalog().targets.cached().all(), context.cluster().platform().nanos())
           .forEach(sasLoop::kick);
+      targets.forgetDeletedTargets();
     }
     if (!isActive()) {
       return;

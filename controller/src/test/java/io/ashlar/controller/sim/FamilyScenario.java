@@ -1,7 +1,7 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -22,7 +22,11 @@ final class FamilyScenario {
   private static final long IMAGE_BYTES = ModelSite.POOL_BYTES / 4;
   private static final List<Fault> FAULTS =
       List.of(
-          Fault.NODE_OUTAGE, Fault.BLANK_REBOOT, Fault.NODE_DELETED, Fault.DRAIN, Fault.FAILED_DISK);
+          Fault.NODE_OUTAGE,
+          Fault.BLANK_REBOOT,
+          Fault.NODE_DELETED,
+          Fault.DRAIN,
+          Fault.FAILED_DISK);
 
   private final ModelSite site;
   private final World world;
@@ -238,7 +242,8 @@ final class FamilyScenario {
   /** Those that do not fit wait, and keep their data. */
   private void flattenAll() {
     timeline.note("flattenings", clones.size());
-    clones.forEach(it -> site.call(() -> LinkedClones.set(site.services(), it, "clone-mode", "full")));
+    clones.forEach(
+        it -> site.call(() -> LinkedClones.set(site.services(), it, "clone-mode", "full")));
     timeline.run(Duration.ofMinutes(2));
     Violation.require(
         clones.stream().flatMap(it -> world.truth(it).replicas.stream()).anyMatch(it -> !it.shares),

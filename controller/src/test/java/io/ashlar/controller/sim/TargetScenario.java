@@ -188,12 +188,7 @@ final class TargetScenario {
   }
 
   private boolean isForked() {
-    return targets
-        .known()
-        .anyMatch(
-            it ->
-                it.volume().claim().equals(CLAIM)
-&& !isOwn(it));
+    return targets.known().anyMatch(it -> it.volume().claim().equals(CLAIM) && !isOwn(it));
   }
 
   private void moveRepository() {
@@ -281,7 +276,8 @@ final class TargetScenario {
       expected = choose(pending.getMessage(), from);
       next =
           site.provision(
-              CLAIM, expected.map(it -> Map.of(FROM, from, POINT, it)).orElse(Map.of(FROM, "none")));
+              CLAIM,
+              expected.map(it -> Map.of(FROM, from, POINT, it)).orElse(Map.of(FROM, "none")));
     }
     token = expected.map(tokensByBackup::get).orElse(0L);
     site.expect(next, token, "in a claim that came back");
@@ -395,8 +391,7 @@ final class TargetScenario {
   private void rehearse() {
     String own = backUp().id();
     timeline.note("rehearsals", "");
-    ModelSite other =
-        new ModelSite(random.nextLong(), home(), run.writtenMillis, () -> timeline);
+    ModelSite other = new ModelSite(random.nextLong(), home(), run.writtenMillis, () -> timeline);
     other.world.loop.advance(site.world.loop.since(0));
     timeline.add(other.world);
     rehearsal = Optional.of(other);

@@ -91,6 +91,13 @@ public final class TargetSync {
     return notes.stream().map(String::hashCode).toList();
   }
 
+  /** To be called periodically. */
+  public void forgetDeletedTargets() {
+    for (Map<String, ?> byTarget : List.of(listedNanos, offeredNotes, turns)) {
+      byTarget.keySet().removeIf(name -> catalog.targets.cached().get(name).isEmpty());
+    }
+  }
+
   private List<String> notesFor(String name, TargetRecord target) {
     return target.spec().readOnly() ? List.of() : pendingNotes.in(name);
   }
