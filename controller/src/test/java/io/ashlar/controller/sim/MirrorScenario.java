@@ -148,14 +148,15 @@ final class MirrorScenario {
   }
 
   /** Strikes within the next seconds. */
-  private void disturb(MirrorSide side) {
+  private Fault disturb(MirrorSide side) {
     pass(8);
     World world = side.site.world;
+    Fault fault = world.pick(FAULTS);
     Runnable ending =
-        new Faults(side.site, timeline)
-            .start(world.pick(FAULTS), world.truth(world.pick(world.records()).id()));
+        new Faults(side.site, timeline).start(fault, world.truth(world.pick(world.records()).id()));
     pass(25);
     ending.run();
+    return fault;
   }
 
   private void deleteClaim() {
@@ -254,7 +255,7 @@ final class MirrorScenario {
     standby.site.movers.targetDown = now;
     String newest = newestGroup();
     standby.request(it -> it.promote(NAME, how, false));
-    disturb(standby);
+    Fault fault = disturb(standby);
     standby.site.movers.targetDown = now;
     standby.awaitPhase(Phase.PRIMARY);
     exchangeRoles();
@@ -267,7 +268,8 @@ final class MirrorScenario {
         primary.read(),
         groups.get(announced));
     primary.site.movers.targetDown = false;
-    resync(!now);
+    // Later backups overtake a first one that the target has refused, and then do not build on it.
+    resync(!now && fault != Fault.TARGET_OUTAGE);
   }
 
   private String newestGroup() {
