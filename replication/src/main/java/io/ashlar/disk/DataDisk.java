@@ -7,7 +7,10 @@ import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Readiness;
 import io.ashlar.env.Timers;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.DiskIdentity;
+import io.ashlar.store.DiskInspection;
 import io.ashlar.store.LogStore;
 import io.ashlar.store.StoreFormat;
 import io.ashlar.store.StoreOpenException;
@@ -90,6 +93,18 @@ public final class DataDisk implements AutoCloseable {
           StoreFormat.formatAnew(disk, pool, identity, segmentBytes);
           return identity;
         });
+  }
+
+  /** The LSN that opening the disk would recover. Changes nothing. Blocking. */
+  @Internal
+  public long lastLsn() throws IOException {
+    return judged(() -> DiskInspection.lastLsn(disk, pool));
+  }
+
+  /** See {@link StoreFormat#relabel}. Blocking. */
+  @Internal
+  public void relabel(NodeId node) throws IOException {
+    StoreFormat.relabel(disk, pool, node);
   }
 
   /**

@@ -1,13 +1,17 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.AdoptionRules;
 import io.ashlar.model.internal.ResumeToken;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 
 /**
  * Finds out what a volume's membership was when its record may be an older one, because the store
@@ -89,6 +93,37 @@ public final class MembershipRecovery {
    * epoch, before it was known to be an old one.
    */
   public static Outcome recover(Membership recorded, Heard heard) {
+    List<Copy> copies = newest(recorded, heard.copies());
+    return recoverLocated(located(recorded, copies), new Heard(copies, heard.coordinators()));
+  }
+
+  /**
+   * One copy of each replica. After an adoption, the former node may return with an older one. Of
+   * two with the same promise, the recorded one counts.
+   */
+  private static List<Copy> newest(Membership recorded, List<Copy> copies) {
+    Comparator<Copy> age =
+        Comparator.comparingInt(Copy::promisedEpoch)
+            .thenComparing(
+                it -> recorded.member(it.replica()).map(Member::node).equals(Optional.of(it.node())));
+    Map<Long, Copy> byReplica = new LinkedHashMap<>();
+    copies.forEach(it -> byReplica.merge(it.replica(), it, BinaryOperator.maxBy(age)));
+    return List.copyOf(byReplica.values());
+  }
+
+  /** The record may predate an adoption, and name a replica's former node. */
+  private static Membership located(Membership recorded, List<Copy> copies) {
+    Membership next = recorded;
+    for (Copy copy : copies) {
+      next =
+          next.withMember(
+              copy.replica(),
+              it -> it.incarnation() == copy.incarnation() ? AdoptionRules.on(it, copy.node()) : it);
+    }
+    return next;
+  }
+
+  private static Outcome recoverLocated(Membership recorded, Heard heard) {
     Optional<View> latest =
         heard.copies().stream()
             .map(Copy::view)
@@ -153,13 +188,19 @@ public final class MembershipRecovery {
    * @param copies all that answered
    */
   public static Membership chosen(Membership recorded, Copy chosen, List<Copy> copies) {
+    List<Copy> others =
+        newest(
+            recorded,
+            copies.stream()
+                .filter(it -> it.replica() != chosen.replica() || it.equals(chosen))
+                .toList());
     View only =
         new View(
             chosen.view().epoch(),
             List.of(chosen.replica()),
             recorded.lineage(),
             chosen.view().generation());
-    return withPendingRollback(viewed(free(recorded, copies), only, copies), recorded, copies);
+    return withPendingRollback(viewed(free(located(recorded, others), copies), only, others), recorded, copies);
   }
 
   /** Without a coordinator, and with an epoch above every one in use. */

@@ -6,6 +6,7 @@ import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
@@ -72,6 +73,14 @@ public final class DiskInspection {
   public static boolean inspect(Disk disk, PayloadPool pool, boolean data, Consumer<String> out)
       throws IOException {
     return new DiskInspection(disk, pool, out).report(data);
+  }
+
+  /** The LSN that recovery would reach. Reads only the log since the last checkpoint. */
+  @Internal
+  public static long lastLsn(Disk disk, PayloadPool pool) throws IOException {
+    Recovery found = Recovery.run(new OverlayDisk(disk), pool, CACHE_BYTES);
+    found.cache().stop();
+    return found.sequence().lsn();
   }
 
   private void line(String format, Object... values) {

@@ -7,6 +7,7 @@ import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.StoreEngine.Space;
 import io.ashlar.store.engine.Engine;
@@ -110,6 +111,12 @@ public final class LogStore implements StoreEngine {
 
   public DiskIdentity identity() {
     return identity;
+  }
+
+  /** Every later recovery of this disk reaches this LSN. A copy that does not is outdated. */
+  @Internal
+  public long durableLsn() {
+    return engine.durableLsn();
   }
 
   public StoreCounters counters() {

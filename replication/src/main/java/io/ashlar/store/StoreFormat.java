@@ -4,6 +4,8 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.Superblock;
 import io.ashlar.store.format.SuperblockPair;
@@ -87,6 +89,27 @@ public final class StoreFormat {
           owner(found.get()), owner(wanted));
     }
     return found;
+  }
+
+  /**
+   * Gives a formatted disk to another node. A crash leaves either label, and a repetition completes
+   * the change.
+   */
+  @Internal
+  public static void relabel(Disk disk, PayloadPool pool, NodeId node) throws IOException {
+    for (int copy = 0; copy < 2; copy++) {
+      SuperblockPair pair = SuperblockPair.read(disk, pool);
+      Superblock old = pair.current();
+      DiskIdentity was = old.identity();
+      pair.write(
+          new Superblock(
+              new DiskIdentity(was.cluster(), node, was.pool(), was.diskId()),
+              old.generation() + 1,
+              old.segmentBytes(),
+              old.segmentCount(),
+              old.checkpoint()));
+      disk.syncNow();
+    }
   }
 
   private static String owner(DiskIdentity disk) {

@@ -146,6 +146,13 @@ final class Nemesis {
             });
   }
 
+  /** Whether the node may lose power now. If so, no other does for a while. */
+  boolean allowsPowerLoss(SimNode node) {
+    boolean allowed = mayLosePower(node);
+    lastPowerLossAt = allowed ? cluster.events().now() : lastPowerLossAt;
+    return allowed;
+  }
+
   private void powerLoss(SimNode node) {
     if (node.up() && mayLosePower(node)) {
       cluster.summary().powerLosses++;

@@ -59,6 +59,10 @@ final class SimChecks {
     promised.remove(node.id());
   }
 
+  void renamed(NodeId from, NodeId to) {
+    Optional.ofNullable(promised.remove(from)).ifPresent(it -> promised.put(to, it));
+  }
+
   /** I2: what was promised is found on the disk by every later process. */
   void processStarted(SimNode node) {
     int found =

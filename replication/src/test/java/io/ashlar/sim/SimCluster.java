@@ -48,6 +48,9 @@ public final class SimCluster {
   private static final VolumeKey KEY = VolumeKey.of(new DataKey(new byte[DataKey.BYTES]), VOLUME);
   private static final long QUIET_SECONDS_MAX = 300;
 
+  /** From this seed to the next range, disks move to new nodes; see {@link SimAdoptions}. */
+  static final long FIRST_ADOPTION_SEED = 45_000_000;
+
   /** From this seed to the next range, one node has gray failures; see {@link Availability}. */
   static final long FIRST_AVAILABILITY_SEED = 50_000_000;
 
@@ -78,6 +81,10 @@ public final class SimCluster {
   private final SimNetwork network;
   private final SimRecordStore records;
   private final Map<NodeId, SimNode> nodes = new TreeMap<>();
+  
+  /** Records and pending work may still name a node whose disks have moved. */
+  private final Map<NodeId, SimNode> formerNames = new TreeMap<>();
+
   private final History history = new History();
   private final SimSummary summary = new SimSummary();
   private final SimChecks checks = new SimChecks(this);
@@ -290,6 +297,9 @@ public final class SimCluster {
       moves.start();
     }
     balance.start();
+    if (seed >= FIRST_ADOPTION_SEED && seed < FIRST_AVAILABILITY_SEED) {
+      new SimAdoptions(this, rng.fork("adoptions"), nemesis).start();
+    }
     SimRng power = rng.fork("power");
     events.after(power.between(0, options.faultyNanos()), () -> blackout(power));
     events.runUntil(events.now() + options.faultyNanos());
@@ -713,7 +723,26 @@ public final class SimCluster {
   }
 
   SimNode node(NodeId id) {
-    return nodes.get(id);
+    return nodes.getOrDefault(id, formerNames.get(id));
+  }
+
+  /** The node is another machine from now on, and its former name is unreachable. */
+  void rename(SimNode node, NodeId next) {
+    checks.renamed(node.id(), next);
+    formerNames.put(node.id(), nodes.remove(node.id()));
+    node.rename(next);
+    nodes.put(next, node);
+    links.joined(next);
+  }
+
+  /** One more node, with an image of this one's disks as a power loss would leave them. */
+  SimNode addCopyOf(SimNode original, NodeId id) {
+    SimRng own = rng.fork("copy " + id);
+    SimNode copy = new SimNode(this, id, own, original.disks().image(own));
+    nodes.put(id, copy);
+    links.joined(id);
+    copy.start();
+    return copy;
   }
 
   /** On full disks a copy cannot come back; a user would delete something. */

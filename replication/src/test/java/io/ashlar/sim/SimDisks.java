@@ -29,6 +29,12 @@ final class SimDisks {
     }
   }
 
+  SimDisks image(SimRng losses) {
+    SimDisks image = new SimDisks(cluster, losses, 0);
+    working().forEach(it -> image.mediums.add(it.withoutPower(losses)));
+    return image;
+  }
+
   private SimMedium blank() {
     SimMedium medium = new SimMedium(cluster.options().diskBytes());
     SimStores.format(medium, cluster.events(), cluster.pool(), cluster.options(), rng.nextLong());

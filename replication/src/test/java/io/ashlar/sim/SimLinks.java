@@ -60,6 +60,11 @@ final class SimLinks {
     heartbeats();
   }
 
+  /** A node under a new name. Its former name stays silent. */
+  void joined(NodeId node) {
+    reporters.put(node, new Reporter());
+  }
+
   private long now() {
     return cluster.events().now();
   }

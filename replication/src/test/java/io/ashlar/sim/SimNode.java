@@ -28,11 +28,11 @@ import java.util.OptionalLong;
 public final class SimNode {
 
   private final SimCluster cluster;
-  private final NodeId id;
+  private NodeId id;
   private final SimRng rng;
   private final SimDisks disks;
   private final SimRoster roster = new SimRoster();
-  private final long stateDirId;
+  private long stateDirId;
 
   private long life;
   private int boots;
@@ -75,6 +75,11 @@ public final class SimNode {
 
   NodeId id() {
     return id;
+  }
+
+  void rename(NodeId next) {
+    id = next;
+    stateDirId++;
   }
 
   boolean up() {

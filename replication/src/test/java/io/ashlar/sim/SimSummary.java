@@ -51,6 +51,7 @@ public final class SimSummary {
   long powerCuts;
   long darkInUse;
   long waitsStopped;
+  long adoptions;
   long failedInUse;
   long switchedOff;
   long restoredStores;
@@ -126,6 +127,7 @@ public final class SimSummary {
     powerCuts += other.powerCuts;
     darkInUse += other.darkInUse;
     waitsStopped += other.waitsStopped;
+    adoptions += other.adoptions;
     failedInUse += other.failedInUse;
     switchedOff += other.switchedOff;
     restoredStores += other.restoredStores;
@@ -154,7 +156,7 @@ public final class SimSummary {
             + " waits_stopped=%d failed_in_use=%d"
             + " switched_off=%d restored_stores=%d rotten_ends=%d vouched_ends=%d rotten_across=%d"
             + " rotten_snapshots=%d lost_blocks=%d saved_blocks=%d lost_at_joins=%d"
-            + " shard_moves=%d aborted_shard_moves=%d killed_shard_moves=%d"
+            + " adoptions=%d shard_moves=%d aborted_shard_moves=%d killed_shard_moves=%d"
             + " forwarded=%d handovers=%d fenced_alone=%d"
             + " gray_faults=%d link_failovers=%d longest_outage_s=%d virtual_hours=%.2f",
         seeds,
@@ -207,6 +209,7 @@ public final class SimSummary {
         lostBlocks,
         savedBlocks,
         lostAtJoins,
+        adoptions,
         shardMoves,
         abortedShardMoves,
         killedShardMoves,

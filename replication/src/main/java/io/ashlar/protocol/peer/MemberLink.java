@@ -68,6 +68,9 @@ public final class MemberLink {
     } else if (!member.inSync() && next.inSync()) {
       latency.joined(now);
     }
+    if (!member.node().equals(next.node())) {
+      unreachableSince = now;
+    }
     member = next;
     health.recorded(next);
   }

@@ -145,8 +145,12 @@ public final class Members {
         add(member, now);
       } else {
         boolean left = known.member().inSync() && !member.inSync();
+        boolean moved = !known.member().node().equals(member.node());
         known.update(member, now);
-        if (left && known.isWelcomed() && !known.health().complete()) {
+        if (moved) {
+          // The former node may still respond, from a disk that the record no longer means.
+          disconnect(known, now);
+        } else if (left && known.isWelcomed() && !known.health().complete()) {
           // Requests for its missing shard never get a response, so reconnect.
           disconnect(known, now);
         } else if (left && !known.readLoad().isIdle()) {
@@ -281,14 +285,18 @@ public final class Members {
   private final class Handler implements Link.Handler<Message> {
     private final MemberLink member;
     private final long connection;
+    private final NodeId node;
 
     Handler(MemberLink member, long connection) {
+      this.node = member.member().node();
       this.member = member;
       this.connection = connection;
     }
 
     private boolean current() {
-      return member.connection() == connection && bySlot[member.slot()] == member;
+      return member.connection() == connection
+          && bySlot[member.slot()] == member
+          && member.member().node().equals(node);
     }
 
     @Override

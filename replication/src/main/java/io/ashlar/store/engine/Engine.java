@@ -5,6 +5,7 @@ import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
 import io.ashlar.internal.memory.NodeSizing;
 import io.ashlar.model.Address;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.StoreOptions;
 import io.ashlar.store.checkpoint.CheckpointRecord;
@@ -88,6 +89,7 @@ public final class Engine {
 
   private long measuredLsn = -1;
   private long clientBytesAtTick;
+  private long durableLsn;
 
   public Engine(
       Disk disk,
@@ -114,6 +116,7 @@ public final class Engine {
     this.onFailure = onFailure;
     this.segments = found.segments();
     this.sequence = found.sequence();
+    this.durableLsn = sequence.lsn(); // recovery has synced what it found
     this.cache = found.cache();
     this.tailMarks = found.tailMarks();
     Superblock superblock = found.superblock();
@@ -232,6 +235,12 @@ public final class Engine {
     clientBytesAtTick = clientBytes;
   }
 
+  /** See {@code LogStore.durableLsn}. */
+  @Internal
+  public long durableLsn() {
+    return durableLsn;
+  }
+
   private void wakeWriters() {
     foreground.pump();
     gcStream.pump();
@@ -308,7 +317,7 @@ public final class Engine {
     @Override
     public long[] appliedMarks() {
       return new long[] {
-        foreground.writer().mark(), gcStream.writer().mark(), indexLog.writer().mark()
+        foreground.writer().mark(), gcStream.writer().mark(), indexLog.writer().mark(), foreground.appliedLsn()
       };
     }
 
@@ -317,6 +326,7 @@ public final class Engine {
       foreground.writer().durable(marks[0]);
       gcStream.writer().durable(marks[1]);
       indexLog.writer().durable(marks[2]);
+      durableLsn = Math.max(durableLsn, marks[3]);
     }
   }
 

@@ -6,6 +6,7 @@ import io.ashlar.block.Payload;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Offload;
 import io.ashlar.env.Timers;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.BatchLayout;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
@@ -69,6 +70,7 @@ public final class LogStream {
   private boolean paused;
   private boolean pumpDue;
   private boolean stopped;
+  private long appliedLsn;
 
   /**
    * @param reserve the free segments to leave to other writers
@@ -230,6 +232,7 @@ public final class LogStream {
     }
     addProgress(batch);
     long lsn = sequence.nextLsn();
+    batch.lsn = lsn;
     batch.layout = BatchLayout.of(batch.entries);
     Payload buffer = writer.header(batch.entries, batch.packedBytes, batch.payloadPages, lsn);
     batch.firstPage = writer.allocate(buffer, batch.entries, batch.layout.headerPages(), lsn);
@@ -321,10 +324,17 @@ public final class LogStream {
     pump();
   }
 
+  /** The last batch that is completely written, with all before it in this stream. */
+  @Internal
+  public long appliedLsn() {
+    return appliedLsn;
+  }
+
   private void apply(Batch batch) {
     if (batch.entries.isEmpty()) {
       return;
     }
+    appliedLsn = batch.lsn;
     writer.applied(batch.layout.headerPages() + batch.payloadPages);
     for (int i = 0; i < batch.entries.size(); i++) {
       LogEntry entry = batch.entries.get(i);
@@ -366,6 +376,7 @@ public final class LogStream {
     long firstPage;
     boolean returned;
     int errno;
+    long lsn;
 
     boolean fits(LogEntry entry) {
       int packed = packedBytes + BatchLayout.packedBytes(entry);

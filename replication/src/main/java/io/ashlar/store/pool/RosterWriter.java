@@ -69,6 +69,10 @@ final class RosterWriter {
     recovered = true;
   }
 
+  List<Long> disks() {
+    return current.disks();
+  }
+
   int epoch() {
     return current.epoch();
   }
