@@ -60,6 +60,21 @@ export function RemoveNode({ node: { name, copies, attached } }: { node: Node })
   );
 }
 
+export function AdoptDisks({ from, to }: { from: string; to: string }) {
+  const run = async () => {
+    await change("POST", path`/nodes/${from}/adoption`, { node: to } satisfies Schemas["AdoptionRequest"]);
+    return `Node ${to} has adopted the disks of ${from}`;
+  };
+  return (
+    <ActionDialog title={`Adopt the disks of ${from}`} verb="Adopt disks" destructive confirmation={from} run={run}>
+      <p>
+        Node {to} takes over the disks and their replicas, and {from} is removed from the cluster. Do this only if the
+        old machine is off and stays off.
+      </p>
+    </ActionDialog>
+  );
+}
+
 function SchedulingButton({ node, to }: { node: Node; to: Node["scheduling"] }) {
   return <ActionButton opens={<ChangeScheduling name={node.name} to={to} />}>{CHANGES[to].verb}</ActionButton>;
 }

@@ -4,7 +4,7 @@ import type { Node, Operation, Schemas, Trashed, Volume } from "../api/types";
 import { Command } from "../components/Command";
 import { ActionButton } from "./ActionDialog";
 import { AddDisk } from "./disks";
-import { ChangeScheduling, RemoveNode } from "./nodes";
+import { AdoptDisks, ChangeScheduling, RemoveNode } from "./nodes";
 import { CancelOperation } from "./operations";
 import { AcknowledgeLoss, RecoverRecords, RepeatRollback, Salvage } from "./recovery";
 import { PurgeTrashed } from "./trash";
@@ -25,6 +25,8 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
         `Add a disk to ${option("--node")}`,
         async () => <AddDisk node={option("--node")} diskClass={option("--class")} />,
       ];
+    case "node adopt":
+      return [`Adopt the disks of ${id}`, async () => <AdoptDisks from={id} to={option("--on")} />];
     case "node delete":
       return [`Remove ${id}`, async () => <RemoveNode node={await get<Node>(path`/nodes/${id}`)} />];
     case "node drain":

@@ -10,6 +10,7 @@ import io.ashlar.controller.internal.branch.BranchExpiry;
 import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.expand.AutoExpander;
 import io.ashlar.controller.internal.expand.FileSystemSurvey;
+import io.ashlar.controller.internal.node.AdoptionReconciler;
 import io.ashlar.controller.internal.observe.LossRecorder;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.observe.UnguardedNodes;
@@ -100,6 +101,7 @@ final class PeriodicTasks {
   /** The work of every controller. */
   void observe(Periodic periodic) {
     periodic.every(TICK, "node-records", cluster.nodes()::readScheduling);
+    periodic.every(TICK, "disk-reports", cluster.nodes().disks()::step);
     periodic.every(TICK, "space-ledger", cluster.space()::trim);
     ReconcileLoop surveys =
         new ReconcileLoop("replica-survey", new ReplicaSurvey(cluster)::step, cluster.platform());
@@ -129,6 +131,7 @@ final class PeriodicTasks {
     term.every(TICK, "pool-warnings", new PoolWarnings(cluster.nodes(), events, clock)::step);
     term.every(TICK, "recovery-catalog", new CatalogPublisher(cluster, events)::step);
     term.every(TICK.dividedBy(2), "trash", new TrashCollector(cluster, events)::step);
+    term.every(TICK, "adoptions", new AdoptionReconciler(cluster, events)::step);
     leadRewinds(term);
     claimObjects.ifPresent(it -> leadReplacements(term, it));
     claimObjects.ifPresent(

@@ -40,6 +40,7 @@ final class AgentServer implements AutoCloseable {
       VolumeDevices devices,
       MountServices mounts,
       DisksService disks,
+      DiskMoves moves,
       Telemetry telemetry)
       throws IOException {
     LocalReplicas replicas = engine.pools.replicas;
@@ -95,6 +96,7 @@ final class AgentServer implements AutoCloseable {
             .addService(mounts.local.pageCacheService())
             .addService(mounts.local.fileSystemStatsService())
             .addService(new ShareAgentService(mounts.shares))
+            .addService(moves.service)
             .addService(backups)
             .addService(service)
             .build()

@@ -48,6 +48,7 @@ final class ClusterConnections implements AutoCloseable {
             telemetry
                 .status
                 .and(telemetry.claims)
+                .and(telemetry.disks)
                 .and(memory)
                 .and(telemetry.progress)
                 .and(network)

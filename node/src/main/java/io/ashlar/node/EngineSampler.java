@@ -5,6 +5,7 @@ import io.ashlar.model.internal.DiskClass;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.internal.adoption.DiskReporter;
 import io.ashlar.node.internal.health.ProgressMonitor;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -26,6 +27,7 @@ final class EngineSampler {
   private final DataLoop loop;
   private final NodeMetrics metrics;
   private final ProgressMonitor progress;
+  private final DiskReporter disks;
 
   /** By class; empty for a pool without disks. */
   private final Map<String, Optional<Pool>> reports = new ConcurrentSkipListMap<>();
@@ -37,7 +39,8 @@ final class EngineSampler {
    *     tells the controllers that the daemon is starting.
    */
   EngineSampler(
-      DataLoop loop, NodeMetrics metrics, ProgressMonitor progress, List<String> classes) {
+      DataLoop loop, NodeMetrics metrics, ProgressMonitor progress, DiskReporter disks, List<String> classes) {
+    this.disks = disks;
     this.progress = progress;
     this.loop = loop;
     this.metrics = metrics;
@@ -82,6 +85,7 @@ final class EngineSampler {
   /** Call on the pool's loop. */
   void samplePool(RunningPool pool) {
     String name = pool.diskClass();
+    disks.sample(name, pool.disks());
     Space space = pool.disks().pool().space();
     Pool report =
         Pool.newBuilder()
@@ -101,6 +105,9 @@ final class EngineSampler {
   }
 
   private void sample(RunningPool pool, Consumer<String> inventory) {
+    if (pool.disks().isStopped()) {
+      return;
+    }
     samplePool(pool);
     inventory.accept(pool.diskClass());
     pool.disks().observe(metrics);

@@ -21,6 +21,9 @@ final class NodeDaemon implements AutoCloseable {
   /** How long the rest of start-up yields the CPU to resuming attachments. */
   private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(2);
 
+  /** Short, because volumes wait for the next process. */
+  private static final Duration LAST_REPORT_TIMEOUT = Duration.ofMillis(200);
+
   private static final String VERSION = "0.5.0";
 
   private final NodeResources node;
@@ -28,6 +31,7 @@ final class NodeDaemon implements AutoCloseable {
   private final Engine engine;
   private final VolumeDevices devices;
   private final MountServices mounts;
+  private final DiskMoves moves;
   private final AgentServer agent;
   private final LocalEndpoints endpoints;
 
@@ -39,6 +43,7 @@ final class NodeDaemon implements AutoCloseable {
     LOG.info("event=starting node={} data_loops={}", config.node(), config.scheduling().loops());
     config.kubelet().ifPresent(RegistrationOptions::requireFolder);
     Opening<String> codecs = Opening.begin("codecs-loading", NativeCodecs::load);
+    DiskMoves.requireNotSuperseded(config.stateDir());
     this.node = new NodeResources(config);
     Telemetry telemetry = new Telemetry(node);
     Probes probes = new Probes(config, telemetry);
@@ -55,7 +60,8 @@ final class NodeDaemon implements AutoCloseable {
     // I/O does not wait for anything below.
     DisksService disks = new DisksService(engine.pools, telemetry.progress::describe);
     this.mounts = new MountServices(node, cluster.controller, engine, devices.attachments);
-    this.agent = new AgentServer(node, cluster, engine, devices, mounts, disks, telemetry);
+    this.moves = new DiskMoves(node, engine.pools, telemetry.disks);
+    this.agent = new AgentServer(node, cluster, engine, devices, mounts, disks, moves, telemetry);
     devices.serveNbd();
     telemetry.sampleOnce(engine, agent.service);
     cluster.controller.reportNow();
@@ -91,8 +97,12 @@ final class NodeDaemon implements AutoCloseable {
     }
     mounts.close();
     agent.close();
+    moves.close();
     devices.close();
     engine.close();
+    // With the final position of each disk, no earlier copy of it can be adopted.
+    moves.poolsClosed();
+    cluster.controller.reportWithin(LAST_REPORT_TIMEOUT);
     cluster.close();
     node.close();
   }

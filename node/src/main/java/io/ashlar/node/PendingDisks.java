@@ -61,6 +61,7 @@ final class PendingDisks {
   }
 
   private Opened open(String clusterId) throws IOException, InterruptedException {
+    DiskMoves.handover(node, clusterId).resume();
     Map<String, DiskOpening> located =
         opening(node, memory, clusterId, DiskClass.DEFAULT)
             .withOtherClasses(name -> opening(node, memory, clusterId, name));

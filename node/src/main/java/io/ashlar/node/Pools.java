@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +61,7 @@ final class Pools implements DiskClasses, AutoCloseable {
   private final List<RunningPool> running = new CopyOnWriteArrayList<>();
   private final Map<String, DiskOpening> postponed;
   private volatile boolean closed;
+  private volatile Consumer<RunningPool> beforeClosing = _ -> {};
 
   Pools(
       NodeResources node,
@@ -107,7 +110,44 @@ final class Pools implements DiskClasses, AutoCloseable {
     pool.await(pool.replicas()::start);
     pool.await(pool.disks()::start);
     pool.await(() -> pool.maintain(memory));
-    running.add(pool.diskClass().equals(DiskClass.DEFAULT) ? 0 : running.size(), pool);
+    Optional<RunningPool> replaced = find(pool.diskClass());
+    if (replaced.isPresent()) {
+      running.set(running.indexOf(replaced.get()), pool);
+      replaced.get().await(replaced.get().replicas()::stop);
+      replaced.get().await(replaced.get().disks()::stop);
+    } else {
+      running.add(pool.diskClass().equals(DiskClass.DEFAULT) ? 0 : running.size(), pool);
+    }
+  }
+
+  private Optional<RunningPool> find(String diskClass) {
+    return running.stream().filter(it -> it.diskClass().equals(diskClass)).findFirst();
+  }
+
+  /** Opens the disks that the class's state directory names now, in place of a retired pool. */
+  synchronized void reopen(String diskClass) throws IOException, InterruptedException {
+    if (closed) {
+      throw new IOException("the node daemon is ending");
+    }
+    find(diskClass).ifPresent(it -> it.disks().close());
+    int others =
+        (int) running.stream().filter(it -> !it.diskClass().equals(diskClass)).count();
+    NodeDisks disks =
+        PendingDisks.opening(node, memory, clusterId, diskClass).withoutDisks(others + 1).open();
+    add(diskClass, disks);
+    if (disks.refusal().isPresent()) {
+      throw disks.refusal().get();
+    }
+    LOG.info("event=pool_opened class={}", diskClass);
+  }
+
+  String clusterId() {
+    return clusterId;
+  }
+
+  /** Runs the task for each pool on its loop, after the final sync and before the disks close. */
+  void beforeClosing(Consumer<RunningPool> task) {
+    beforeClosing = task;
   }
 
   List<RunningPool> all() {
@@ -219,6 +259,7 @@ final class Pools implements DiskClasses, AutoCloseable {
           "disks_checkpointed",
           "disks_not_checkpointed");
       for (RunningPool pool : running) {
+        pool.await(() -> beforeClosing.accept(pool));
         pool.await(pool.disks()::stop);
         pool.disks().close();
       }

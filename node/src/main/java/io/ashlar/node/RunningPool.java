@@ -49,6 +49,9 @@ record RunningPool(String diskClass, DataLoop loop, NodeDisks disks, ReplicaHost
    * Settles the disks' memory with the node's budget, every second from now on. Call on the loop.
    */
   void maintain(NodeMemory memory) {
+    if (disks.isStopped()) {
+      return;
+    }
     List<LogStore> stores = disks.pool().stores();
     long bytes = 0;
     for (LogStore store : stores) {

@@ -6,6 +6,7 @@ import io.ashlar.node.agent.VolumeClaims;
 import io.ashlar.node.agent.VolumeProblems;
 import io.ashlar.node.attach.Attachments;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.internal.adoption.DiskReporter;
 import io.ashlar.node.internal.health.ProgressMonitor;
 import io.ashlar.node.internal.rpc.AgentService;
 import java.util.concurrent.TimeUnit;
@@ -18,12 +19,15 @@ final class Telemetry {
   final VolumeProblems problems;
   final NodeStatus status;
   final VolumeClaims claims;
+  final DiskReporter disks;
   private final NodeResources node;
 
   Telemetry(NodeResources node) {
     this.node = node;
     this.progress = new ProgressMonitor(node.config.node(), node.dependencies, node.clock, metrics);
-    this.sampler = new EngineSampler(node.storeLoop, metrics, progress, node.classesInUse);
+    this.disks =
+        new DiskReporter(node.level::current, by -> DiskMoves.stopSuperseded(node.stateDir.path(), by));
+    this.sampler = new EngineSampler(node.storeLoop, metrics, progress, disks, node.classesInUse);
     this.problems = new VolumeProblems(node.clock);
     this.status = new NodeStatus(node.level, problems);
     this.claims = new VolumeClaims(metrics::volumeIds, node.clock);
@@ -35,6 +39,7 @@ final class Telemetry {
       pool.await(() -> sampler.samplePool(pool));
       pool.await(() -> agent.sampleInventory(pool.diskClass()));
     }
+    disks.start();
     status.announceInventory(agent::inventoryVersion);
   }
 

@@ -2,6 +2,8 @@ package io.ashlar.controller.nodes;
 
 import io.ashlar.control.HostPort;
 import io.ashlar.control.MembershipMapping;
+import io.ashlar.control.v1.AdoptReply;
+import io.ashlar.control.v1.AdoptRequest;
 import io.ashlar.control.v1.ApplyShareRequest;
 import io.ashlar.control.v1.CatalogEntries;
 import io.ashlar.control.v1.CatalogEntry;
@@ -9,6 +11,7 @@ import io.ashlar.control.v1.CatalogGrpc;
 import io.ashlar.control.v1.CloseCoordinatorRequest;
 import io.ashlar.control.v1.CreateReplicaRequest;
 import io.ashlar.control.v1.DeleteReplicaRequest;
+import io.ashlar.control.v1.DiskAdoptionGrpc;
 import io.ashlar.control.v1.FenceReply;
 import io.ashlar.control.v1.FenceRequest;
 import io.ashlar.control.v1.HoldAnswersRequest;
@@ -49,6 +52,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsNames;
 import io.grpc.Channel;
@@ -342,6 +346,18 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
             PageCacheGrpc.newBlockingStub(stub.getChannel())
                 .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .sync(request));
+  }
+
+  @Internal
+  @Override
+  public AdoptReply adopt(NodeId node, AdoptRequest request) throws AgentException {
+    return call(
+        node,
+        "adopting disks",
+        stub ->
+            DiskAdoptionGrpc.newBlockingStub(stub.getChannel())
+                .withDeadline(stub.getCallOptions().getDeadline())
+                .adopt(request));
   }
 
   @Override

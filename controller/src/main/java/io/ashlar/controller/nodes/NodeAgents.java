@@ -1,5 +1,7 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.control.v1.AdoptReply;
+import io.ashlar.control.v1.AdoptRequest;
 import io.ashlar.control.v1.ApplyShareRequest;
 import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.control.v1.ListBlocksReply;
@@ -17,6 +19,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -177,6 +180,13 @@ public interface NodeAgents {
   default List<String> stopWaiting(NodeId node, VolumeId volume) throws AgentException {
     throw new AgentException(
         AgentException.Kind.REFUSED, node, "ending the wait", "not supported", null);
+  }
+
+  /** Has the node check, or take over, a pool of another node. */
+  @Internal
+  default AdoptReply adopt(NodeId node, AdoptRequest request) throws AgentException {
+    throw new AgentException(
+        AgentException.Kind.REFUSED, node, "adopting disks", "not supported", null);
   }
 
   /** Has the node write back its page cache for a volume. */

@@ -1,5 +1,6 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.controller.internal.disks.DiskRegistry;
 import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.internal.health.NodeLiveness;
@@ -13,12 +14,14 @@ import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Scheduling;
+import io.ashlar.controller.state.internal.RecordedDisks;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -56,6 +59,7 @@ public final class NodeDirectory implements NodeLiveness {
   private final Observations observations;
   private final ClusterTime time;
   private final Connectivity connectivity;
+  private final DiskRegistry disks;
   private volatile Drains drains = Drains.NONE;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
 
@@ -112,7 +116,9 @@ public final class NodeDirectory implements NodeLiveness {
     this.connectivity = new Connectivity(clock, this::isReachable);
     this.findUsNanos = clock.nanos() + TIME_TO_FIND_US.toNanos();
     this.heardAllAtNanos = clock.nanos() + TIME_TO_BE_HEARD.toNanos();
-    records.list().forEach(node -> add(node.value(), findUsNanos));
+    List<NodeRecord> known = records.list().stream().map(Versioned::value).toList();
+    this.disks = new DiskRegistry(records, known, clock);
+    known.forEach(node -> add(node, findUsNanos));
     silentSoFar.addAll(heard.keySet());
     if (silentSoFar.isEmpty()) {
       allHeard.countDown();
@@ -187,21 +193,27 @@ public final class NodeDirectory implements NodeLiveness {
     try {
       return records
           .create(key, node)
-          // Another state directory is another machine, which inherits no cordon or drain.
-          .or(
-              () ->
-                  records.update(
-                      key,
-                      old ->
-                          old.stateDirId() == node.stateDirId()
-                              ? node.withScheduling(old.scheduling())
-                              : node))
+          .or(() -> records.update(key, old -> registeredAgain(old, node)))
           .map(Versioned::value)
           .orElse(node);
     } catch (UnreadableRecordException unreadable) {
       // The node keeps serving its volumes. The record may have said not to place more there.
       return node.withScheduling(Scheduling.CORDONED);
     }
+  }
+
+  private static NodeRecord registeredAgain(NodeRecord old, NodeRecord node) {
+    RecordedDisks disks = RecordedDisks.of(old);
+    if (disks.adoption().isPresent()) {
+      throw new RefusedException(
+          RefusedException.Kind.CONFLICT,
+          "node %s is adopting the disks of node %s, which cannot register until that has ended",
+          disks.adoption().get().node(),
+          node.id());
+    }
+    // Another state directory is another machine, which inherits no cordon or drain.
+    return (old.stateDirId() == node.stateDirId() ? node.withScheduling(old.scheduling()) : node)
+        .withDisks(disks);
   }
 
   /**
@@ -465,6 +477,12 @@ public final class NodeDirectory implements NodeLiveness {
         .filter(it -> it.reachable() && !it.computeOnly())
         .map(NodeStatus::id)
         .collect(Collectors.toSet());
+  }
+
+  /** Which node has which disks. */
+  @Internal
+  public DiskRegistry disks() {
+    return disks;
   }
 
   /** What the nodes have reported of the storage network. */

@@ -110,12 +110,21 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     if (clock.heardOf(ControlMapping.age(request.getStoreAge()))) {
       nodes.heardOut(caller);
     }
+    Optional<NodeId> adopter = nodes.disks().adopterOf(caller, request.getDisks());
+    if (adopter.isPresent()) {
+      observer.onNext(HeartbeatReply.newBuilder().setSupersededBy(adopter.get().value()).build());
+      observer.onCompleted();
+      return;
+    }
     boolean known =
-        nodes.heartbeat(
+        nodes.disks().of(caller).adoption().isEmpty() && nodes.heartbeat(
             caller, request.getInstance(), ControlMapping.pools(request.getPoolsList()));
     if (known) {
       nodes.faults().report(caller, request.getProblemsList());
       reportNetwork(caller, request);
+      if (request.hasDisks()) {
+        nodes.disks().report(caller, request.getInstance(), request.getDisks());
+      }
       nodes
           .observations()
           .heartbeat(

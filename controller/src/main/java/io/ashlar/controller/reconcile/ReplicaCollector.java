@@ -51,7 +51,7 @@ public final class ReplicaCollector {
       return;
     }
     // After the records above: no clone can choose a replica that they no longer name.
-    BiPredicate<VolumeId, NodeId> isSource = cluster.cloneSources().possibleSources();
+    BiPredicate<VolumeId, NodeId> isSource = possibleSources();
     for (Versioned<Grave> grave : due) {
       Grave it = grave.value();
       // Checked again, since a long batch takes time.
@@ -64,6 +64,12 @@ public final class ReplicaCollector {
             }
           });
     }
+  }
+
+  /** During an adoption, the record of a clone beside a replica may still name the former node. */
+  private BiPredicate<VolumeId, NodeId> possibleSources() {
+    Set<String> adopting = cluster.nodes().disks().readClaimants();
+    return cluster.cloneSources().possibleSources().or((_, node) -> adopting.contains(node.value()));
   }
 
   private boolean isUnneeded(Versioned<Grave> versioned) {
@@ -93,7 +99,7 @@ public final class ReplicaCollector {
     if (orphans.isEmpty()) {
       return;
     }
-    BiPredicate<VolumeId, NodeId> isSource = cluster.cloneSources().possibleSources();
+    BiPredicate<VolumeId, NodeId> isSource = possibleSources();
     for (Replica it : orphans) {
       if (!isSource.test(it.volume(), node)) {
         ifOrphan(it, () -> delete(node, it.volume(), it.replica(), it.incarnation()));

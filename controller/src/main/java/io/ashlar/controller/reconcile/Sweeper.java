@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -155,13 +156,17 @@ public final class Sweeper implements AutoCloseable {
 
   /** Their records would pile up under an autoscaler, and hold the feature level back. */
   private void forgetDeletedNodes() {
-    for (NodeStatus node : cluster.nodes().all()) {
-      String name = node.id().value();
-      if (cluster.nodes().isDeleted(node.id())
-          && cluster.volumesOn(node.id()).isEmpty()
+    Set<NodeId> nodes = new TreeSet<>(Lists.transform(cluster.nodes().all(), NodeStatus::id));
+    // Another controller may have stopped such a node before it reached this one.
+    nodes.addAll(cluster.nodes().disks().returnedNodes());
+    for (NodeId node : nodes) {
+      String name = node.value();
+      if (cluster.nodes().isDeleted(node)
+          && cluster.volumesOn(node).isEmpty()
+          && !cluster.nodes().disks().isInAdoption(node)
           && cluster.volumes().listFor("membership", name).stream()
               .noneMatch(it -> it.value().indexTerms().contains(name))) {
-        cluster.nodes().delete(node.id());
+        cluster.nodes().delete(node);
       }
     }
   }

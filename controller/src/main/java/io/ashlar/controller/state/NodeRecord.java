@@ -1,9 +1,12 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.controller.state.internal.RecordedDisks;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
+import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,12 +30,36 @@ public record NodeRecord(
     @StoredAs("replicationAddress") String replicationAddress,
     @StoredAs("maxVolumes") int maxVolumes,
     @StoredAs("version") String version,
-    @StoredAs("scheduling") Scheduling scheduling) {
+    @StoredAs("scheduling") Scheduling scheduling,
+    @StoredAs(value = "disks", since = 5) Optional<RecordedDisks> disks) {
 
   public NodeRecord {
     scheduling = Objects.requireNonNullElse(scheduling, Scheduling.ACTIVE); // older ones lack it
     topology = new TreeMap<>(topology);
     pools = List.copyOf(pools);
+    disks = Objects.requireNonNullElse(disks, Optional.empty());
+  }
+
+  /** With no recorded disks. */
+  public NodeRecord(
+      NodeId id,
+      long stateDirId,
+      long instance,
+      String bootId,
+      SortedMap<String, String> topology,
+      List<PoolState> pools,
+      String agentAddress,
+      String replicationAddress,
+      int maxVolumes,
+      String version,
+      Scheduling scheduling) {
+    this(id, stateDirId, instance, bootId, topology, pools, agentAddress, replicationAddress, maxVolumes, version, scheduling, Optional.empty());
+  }
+
+  @Internal
+  public NodeRecord withDisks(RecordedDisks next) {
+    return new NodeRecord(id, stateDirId, instance, bootId, topology, pools, agentAddress, replicationAddress, maxVolumes, version, scheduling,
+        Optional.of(next).filter(it -> !it.equals(RecordedDisks.NONE)));
   }
 
   /** As a node registers. */
@@ -73,7 +100,8 @@ public record NodeRecord(
         replicationAddress,
         maxVolumes,
         version,
-        next);
+        next,
+        disks);
   }
 
   public NodeRecord withPools(List<PoolState> next) {
@@ -88,6 +116,7 @@ public record NodeRecord(
         replicationAddress,
         maxVolumes,
         version,
-        scheduling);
+        scheduling,
+        disks);
   }
 }

@@ -43,6 +43,20 @@ paths:
       responses:
         "204": {description: "It is forgotten, and its certificates and join tokens are revoked."}
         default: {$ref: "#/components/responses/Problem"}
+  /nodes/{node}/adoption:
+    parameters:
+      - {name: node, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: adoptNode
+      summary: Has another node take over the disks of this unreachable one. Repeat the request while it is in progress.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/AdoptionRequest"}}}
+      responses:
+        "200":
+          description: At least one pool has moved, and no further one can.
+          content: {application/json: {schema: {$ref: "#/components/schemas/AdoptionOutcome"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /nodes/{node}/token:
     parameters:
       - {name: node, in: path, required: true, schema: {type: string}}
@@ -102,6 +116,19 @@ components:
       required: [scheduling]
       properties:
         scheduling: {$ref: "#/components/schemas/Scheduling"}
+    AdoptionRequest:
+      type: object
+      additionalProperties: false
+      required: [node]
+      properties:
+        node: {type: string, description: The node to which the disks are attached now.}
+    AdoptionOutcome:
+      type: object
+      additionalProperties: false
+      required: [diskClasses, refusals]
+      properties:
+        diskClasses: {type: array, items: {type: string}, description: The pools that have moved.}
+        refusals: {type: array, items: {type: string}, description: Why each of the other pools has not.}
     NodeToken:
       type: object
       additionalProperties: false

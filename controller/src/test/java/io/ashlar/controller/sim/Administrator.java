@@ -2,6 +2,7 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.internal.node.AdoptionService;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.status.Action;
 import io.ashlar.controller.internal.status.Finding;
@@ -154,6 +155,10 @@ final class Administrator {
                       .addDisk(
                           words.contains("--class") ? words.get(3) : DiskClass.DEFAULT,
                           ModelSite.POOL_BYTES);
+          case NODE_ADOPT ->
+              () ->
+                  new AdoptionService(world.controllers.any().cluster())
+                      .adopt(new NodeId(words.getFirst()), new NodeId(words.getLast()));
           case NODE_DELETE ->
               () -> {
                 site.services().nodes().delete(words.getFirst());

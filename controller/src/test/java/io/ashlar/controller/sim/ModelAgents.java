@@ -1,5 +1,7 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.control.v1.AdoptReply;
+import io.ashlar.control.v1.AdoptRequest;
 import io.ashlar.control.v1.BlockRange;
 import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.control.v1.ListBlocksReply;
@@ -60,7 +62,7 @@ class ModelAgents implements NodeAgents {
       throws AgentException {
     ModelNode node = reach(member.node());
     ModelPool pool = node.pools.get(member.pool());
-    if (pool == null || pool.unplugged) {
+    if (pool == null || pool.unplugged || !node.adoption.has(pool)) {
       throw refused(node.id, "no disk of this class is here");
     }
     if (!pool.replicas.containsKey(volume)) {
@@ -273,6 +275,11 @@ class ModelAgents implements NodeAgents {
   @Override
   public boolean releaseAnswers(CoordinatorRef coordinator, VolumeId volume, long token) {
     return true;
+  }
+
+  @Override
+  public AdoptReply adopt(NodeId node, AdoptRequest request) throws AgentException {
+    return reach(node).adoption.adopt(request);
   }
 
   @Override

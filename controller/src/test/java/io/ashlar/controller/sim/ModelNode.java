@@ -50,6 +50,7 @@ final class ModelNode {
 
   final ModelLink link;
   final ModelDisks disks = new ModelDisks();
+  final ModelAdoption adoption;
 
   long stateDirId;
   String bootId = "";
@@ -74,6 +75,7 @@ final class ModelNode {
   ModelNode(World world, NodeId id, String zone, long capacityBytes) {
     this.world = world;
     this.link = new ModelLink(world);
+    this.adoption = new ModelAdoption(world, this);
     this.id = id;
     this.zone = zone;
     this.capacityBytes = capacityBytes;
@@ -197,13 +199,13 @@ final class ModelNode {
   }
 
   void heartbeat(SimController controller) {
-    if (!link.reachesController.test(controller)) {
+    if (!up || !link.reachesController.test(controller)) {
       return;
     }
     if (link.deliverDelayed()) {
       coordinators.values().forEach(ModelCoordinator::recordMayHaveChanged);
     }
-    List<Pool> reports = pools.values().stream().map(ModelPool::report).toList();
+    List<Pool> reports = pools.values().stream().filter(adoption::has).map(ModelPool::report).toList();
     try {
       if (!registeredWith.contains(controller)) {
         World.<RegisterReply>call(
@@ -224,8 +226,13 @@ final class ModelNode {
               .addAllDependencies(memoryShortage())
               .setPeersVersion(peersVersions.getOrDefault(controller, 0L))
               .build();
+      HeartbeatRequest withDisks = adoption.addedTo(request);
       HeartbeatReply reply =
-          World.call(observer -> controller.nodes().heartbeat(request, observer));
+          World.call(observer -> controller.nodes().heartbeat(withDisks, observer));
+      if (!reply.getSupersededBy().isEmpty()) {
+        adoption.superseded();
+        return;
+      }
       peersVersions.put(controller, reply.getPeersVersion());
       if (reply.getRegister()) {
         registeredWith.remove(controller);

@@ -14,6 +14,7 @@ enum Preset {
   MIGRATIONS,
   NETWORK,
   MIRRORS,
+  ADOPTIONS,
   EXPAND;
 
   /** A second one doubles the cost, and matters only where controllers fail over. */
@@ -33,6 +34,7 @@ enum Preset {
       case MIGRATIONS -> new MigrationScenario(run)::run;
       case MIRRORS -> new MirrorScenario(run)::run;
       case NETWORK -> new NetworkScenario(run)::run;
+      case ADOPTIONS -> new AdoptionScenario(run)::run;
       case EXPAND -> new AutoExpandScenario(run)::run;
     };
   }

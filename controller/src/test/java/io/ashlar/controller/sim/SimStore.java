@@ -41,7 +41,7 @@ final class SimStore {
   long listedEntries;
   long writes;
 
-  /** Writes other than the controllers' own heartbeats. */
+  /** Writes other than the controllers' own heartbeats and the progress of the nodes' logs. */
   long changes;
 
   SimStore(Random random) {
@@ -69,9 +69,16 @@ final class SimStore {
 
   long put(Collection collection, String key, String value) {
     Entry entry = new Entry(key, value, ++revision);
-    data.get(collection).put(key, entry);
+    Entry old = data.get(collection).put(key, entry);
     changed(collection, new Change(key, Optional.of(entry), revision));
+    changes -= collection == Collection.NODES && old != null && isLogProgress(old.value(), value) ? 1 : 0;
     return revision;
+  }
+
+  /** It lasts for as long as a pod writes. */
+  private static boolean isLogProgress(String before, String after) {
+    String positions = "\"(lsn|sequence)\":\"?[0-9]+";
+    return !before.equals(after) && before.replaceAll(positions, "").equals(after.replaceAll(positions, ""));
   }
 
   private void changed(Collection collection, Change change) {

@@ -21,9 +21,11 @@ import io.ashlar.control.v1.VolumePeers;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.control.v1.VolumesGrpc.VolumesBlockingStub;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -250,11 +252,17 @@ public final class ControllerClient implements AutoCloseable {
    * not for long for one that does not answer.
    */
   public void reportNow() {
+    reportWithin(Duration.ofSeconds(ASK_SECONDS));
+  }
+
+  /** Like {@link #reportNow}, but waits at most this long. */
+  @Internal
+  public void reportWithin(Duration timeout) {
     List<Future<?>> beats = new ArrayList<>();
     synchronized (this) {
       connections.values().forEach(connection -> beats.add(connection.beatSoon()));
     }
-    long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ASK_SECONDS);
+    long endNanos = System.nanoTime() + timeout.toNanos();
     beats.forEach(beat -> await(beat, endNanos));
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.node.disk;
 
+import io.ashlar.model.internal.Internal;
 import io.ashlar.node.disk.internal.DiskTraits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -80,6 +81,13 @@ public final class DeviceSelection {
         .map(Device::path)
         .filter(found.usable()::contains)
         .collect(Collectors.toSet());
+  }
+
+  /** The matching devices that are safe to read. */
+  @Internal
+  public static List<Path> readable(Pattern filter) throws IOException {
+    List<Path> matching = matching(filter);
+    return matching.isEmpty() ? matching : searchable().stream().filter(matching::contains).toList();
   }
 
   /** The devices on which a disk that changed its name is looked for. */

@@ -55,6 +55,19 @@ record Discovery(
     }
   }
 
+  /** Takes none of the paths, because they lead to disks that this node may adopt. */
+  static Discovery ofOtherNode(List<Path> paths) {
+    List<LeftOutDisk> declined = new ArrayList<>();
+    for (Path path : paths) {
+      String reason =
+          "%s %s; this node formats nothing while it has only another node's disks: see \"ashlar node adopt\""
+              .formatted(path, Sighting.at(path).what());
+      LOG.warn("event=disk_left_out path={} disk=- reason=\"{}\"", path, reason);
+      declined.add(new LeftOutDisk(Optional.empty(), path, reason));
+    }
+    return new Discovery(List.of(), declined, Optional.empty());
+  }
+
   private static void requireDifferent(List<Path> disks) {
     Map<String, Path> seen = new HashMap<>();
     for (Path disk : disks) {

@@ -3,6 +3,7 @@ package io.ashlar.node.pool;
 import io.ashlar.disk.DiskInUseException;
 import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.disk.internal.DiskLabel;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DiskOrders;
 import io.ashlar.node.disk.Remedies;
@@ -72,6 +73,9 @@ public final class DiskChanges {
   private final DataLoop loop;
   private final DiskDrains drains;
   private final ReentrantLock changing = new ReentrantLock();
+
+  /** Guarded by {@link #changing}. */
+  private boolean retired;
 
   /** Disks whose removal is not yet persisted. Changed under {@link #changing}. */
   private final Map<Long, NodeDisk> halfRemoved = new ConcurrentHashMap<>();
@@ -501,6 +505,22 @@ public final class DiskChanges {
     return Optional.empty();
   }
 
+  /**
+   * Refuses all further changes, so that adopted disks can replace this pool.
+   *
+   * @return false if the pool has an open disk
+   */
+  @Internal
+  public boolean retire() throws InterruptedException {
+    changing.lockInterruptibly();
+    try {
+      retired = onLoop(() -> disks.all().isEmpty());
+      return retired;
+    } finally {
+      changing.unlock();
+    }
+  }
+
   // ---- helpers
 
   private interface Change<T> {
@@ -513,6 +533,10 @@ public final class DiskChanges {
           Kind.IN_PROGRESS, "another disk is being added or removed: wait for it");
     }
     try {
+      if (retired) {
+        throw new DiskRefusal(
+            Kind.IN_PROGRESS, "the node is adopting disks of this class: wait for it");
+      }
       return change.run();
     } finally {
       changing.unlock();

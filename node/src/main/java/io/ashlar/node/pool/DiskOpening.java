@@ -234,6 +234,9 @@ public final class DiskOpening {
     DeviceAdoption adoption =
         new DeviceAdoption(settings, files.history().current(), files.roster().known().isPresent());
     discovery = shared.isPresent() ? shared.get() : Discovery.of(settings, adoption, this::look);
+    if (shared.isEmpty() && awaitsAdoption()) {
+      discovery = Discovery.ofOtherNode(settings.paths());
+    }
     plan =
         new DiskLocator(
                 owner.disk(random),
@@ -243,6 +246,26 @@ public final class DiskOpening {
                 files.roster().acceptsStaleDisks(),
                 search)
             .locate();
+  }
+
+  /**
+   * Whether the --disk paths of a node that never had a disk lead to another node's. Formatting the
+   * other paths would give it a pool, and so rule out an adoption.
+   */
+  private boolean awaitsAdoption() throws IOException {
+    if (settings.filter().isPresent()
+        || !files.known().ids().isEmpty()
+        || !new ClassDirectories(stateDir).known().isEmpty()) {
+      return false;
+    }
+    List<DiskIdentity> labels =
+        settings.paths().stream()
+            .flatMap(path -> Sighting.at(path).label().stream())
+            .map(DiskLabel::identity)
+            .toList();
+    return !labels.isEmpty()
+        && labels.stream()
+            .allMatch(it -> it.cluster().equals(owner.cluster()) && !it.node().equals(owner.node()));
   }
 
   private void look(Path device) throws IOException {
@@ -404,7 +427,8 @@ public final class DiskOpening {
     if (!alone) {
       return;
     }
-    if (settings.filter().isEmpty() || !plan.fresh().isEmpty()) {
+    if ((settings.filter().isEmpty() && discovery.declined().isEmpty())
+        || !plan.fresh().isEmpty()) {
       throw new NoDeviceException(
           "all disks of this node were removed: configure a blank one with --disk or"
               + " --device-filter");

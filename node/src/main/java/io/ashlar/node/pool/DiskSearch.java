@@ -52,6 +52,11 @@ record DiskSearch(DeviceList devices) {
         .filter(place -> !isDevice(place) && place.getParent() != null)
         .forEach(place -> folders.add(place.getParent()));
     folders.forEach(folder -> candidates.addAll(filesIn(folder)));
+    return lookAt(candidates, seen);
+  }
+
+  /** Once for each file or device, in parallel. */
+  static List<Sighting> lookAt(List<Path> candidates, Set<String> seen) {
 
     Map<String, CompletableFuture<Sighting>> pending = new LinkedHashMap<>();
     for (Path path : candidates) {

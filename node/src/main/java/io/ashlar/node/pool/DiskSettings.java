@@ -4,17 +4,25 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.node.disk.internal.DiskClassRule;
+import io.ashlar.store.DiskIdentity;
 import io.ashlar.store.StoreFormat;
 import io.ashlar.store.StoreOptions;
 import io.ashlar.store.internal.NodeBudget;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Which disks a node uses, and how.
@@ -96,6 +104,34 @@ public record DiskSettings(
     return classRules.isEmpty()
         ? DiskClass.DEFAULT
         : DiskClassRule.classOf(classRules, DeviceSelection.traits(disk, newFileBytes));
+  }
+
+  /** The labelled disks that the configuration leads to. Blocking; skips a device that hangs. */
+  @Internal
+  public Map<Path, DiskIdentity> labelled(Collection<Path> more, Set<Path> skipped)
+      throws IOException {
+    List<Path> candidates = new ArrayList<>(more);
+    candidates.addAll(filter.isPresent() ? DeviceSelection.readable(filter.get()) : paths);
+    Set<String> seen = skipped.stream().map(Sighting::key).collect(Collectors.toSet());
+    return identities(DiskSearch.lookAt(candidates, seen));
+  }
+
+  /** The other labelled disks, among all block devices and beside the files. Blocking. */
+  @Internal
+  public Map<Path, DiskIdentity> labelledElsewhere(Collection<Path> seen) throws IOException {
+    List<Path> places = new ArrayList<>(seen);
+    places.addAll(paths);
+    places.add(DiskOpening.UNKNOWN_DEVICE);
+    return identities(
+        new DiskSearch(DeviceSelection::searchable)
+            .near(places, seen.stream().map(Sighting::key).collect(Collectors.toSet())));
+  }
+
+  private static Map<Path, DiskIdentity> identities(List<Sighting> sightings) {
+    Map<Path, DiskIdentity> found = new LinkedHashMap<>();
+    sightings.forEach(
+        it -> it.label().ifPresent(label -> found.put(it.path().toAbsolutePath(), label.identity())));
+    return found;
   }
 
   /** The same settings, for disks that share this budget. */

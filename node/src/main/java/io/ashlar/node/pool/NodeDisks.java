@@ -1,5 +1,6 @@
 package io.ashlar.node.pool;
 
+import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.RosterFile;
 import io.ashlar.node.http.NodeMetrics;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -37,6 +39,7 @@ public final class NodeDisks implements AutoCloseable {
   private final Map<NodeDisk, Long> lossesTold = new HashMap<>();
   private final Set<NodeDisk> failuresTold = new HashSet<>();
   private Optional<NodeMetrics> metrics = Optional.empty();
+  private boolean stopped;
 
   /** Takes ownership of the pool and the roster. */
   NodeDisks(
@@ -92,6 +95,22 @@ public final class NodeDisks implements AutoCloseable {
     return disks.stream()
         .filter(disk -> !disk.store().failed())
         .collect(Collectors.toMap(NodeDisk::id, NodeDisk::path));
+  }
+
+  /** The disks that a restart needs, each with its durable LSN if it is open. */
+  @Internal
+  public Map<Long, OptionalLong> positions() {
+    Map<Long, OptionalLong> all = new TreeMap<>();
+    if (pool.rosterDisks().isEmpty() && awaitsDisks()) {
+      roster.known().stream()
+          .flatMap(it -> it.disks().stream())
+          .filter(id -> missing(id).isPresent())
+          .forEach(id -> all.put(id, OptionalLong.empty()));
+    }
+    for (long id : pool.rosterDisks()) {
+      all.put(id, find(id).stream().mapToLong(it -> it.store().durableLsn()).findFirst());
+    }
+    return all;
   }
 
   List<NodeDisk> all() {
@@ -184,7 +203,13 @@ public final class NodeDisks implements AutoCloseable {
 
   /** Closes the disks. */
   public void stop() {
+    stopped = true;
     pool.close();
+  }
+
+  @Internal
+  public boolean isStopped() {
+    return stopped;
   }
 
   /** Waits for pending roster writes. Call after {@link #stop}, on any thread. */

@@ -108,7 +108,9 @@ public enum Feature {
   /** The cluster records which of its keys a user has saved. */
   KEY_COPIES(5),
   /** Nodes probe the quality of their links, and the controller acts on their reports. */
-  LINK_REPORTS(5);
+  LINK_REPORTS(5),
+  /** A node's record lists its disks, and another node can adopt them. */
+  DISK_ADOPTION(5);
 
   private final int level;
 

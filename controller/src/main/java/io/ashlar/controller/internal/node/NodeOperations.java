@@ -52,6 +52,10 @@ public final class NodeOperations {
           replicas,
           attached);
     }
+    if (cluster.nodes().disks().isInAdoption(node.id())) {
+      throw new RefusedException(
+          Kind.IN_PROGRESS, "node %s takes part in an adoption, which has to end first", name);
+    }
     cluster.nodes().delete(node.id());
   }
 

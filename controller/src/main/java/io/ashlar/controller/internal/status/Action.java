@@ -17,6 +17,7 @@ public record Action(Verb verb, List<String> arguments, String warning) {
     DISK_ADD,
     DISK_DRAIN,
     DISK_REMOVE,
+    NODE_ADOPT,
     NODE_DELETE,
     NODE_DRAIN,
     NODE_UNCORDON,

@@ -7,6 +7,10 @@ import com.google.common.base.CaseFormat;
  * Codes are part of the API: add, and never rename.
  */
 public enum FindingCode {
+  ADOPTION_IN_PROGRESS(
+      "A node is taking over the disks of another one.",
+      "Keep the disks attached, and the old machine off. It normally takes seconds.",
+      "move-disks.md#what-happens"),
   AUTHORITY_MISMATCH(
       "A node's certificate is from an authority that the controllers do not have: the metadata"
           + " store was restored to before a rotation, or the node missed one.",
@@ -99,6 +103,15 @@ public enum FindingCode {
       "A disk is 95% full, although its pool has space.",
       "Let balancing move shards, grow the disk, or add a larger one.",
       "troubleshooting.md#a-pool-is-full"),
+  DISKS_ADOPTABLE(
+      "A node has all disks of a pool whose own node is unreachable.",
+      "If the old machine stays off, run `ashlar node adopt`, or delete its Node object.",
+      "move-disks.md#move-the-disks"),
+  DISKS_NOT_ADOPTABLE(
+      "A node has disks of an unreachable node, but they are incomplete or outdated, or it has its"
+          + " own.",
+      "Attach all the original disks to a node that has none of their class.",
+      "move-disks.md#what-is-refused"),
   DISK_MISSING(
       "One of a node's disks was not found at its start.",
       "Reattach it and restart the node daemon. Remove it only if it is lost for good.",

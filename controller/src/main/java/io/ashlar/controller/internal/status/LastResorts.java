@@ -60,7 +60,7 @@ record LastResorts(Cluster cluster, Predicate<NodeId> lockedOut) {
   }
 
   private Optional<Action> afterLoss(VolumeRecord volume) {
-    // A node that is locked out, or has yet to report, may have the data.
+    // A node that is locked out, is about to be adopted, or has yet to report may have the data.
     if (!isIdle(volume)
         || volume.replicas().stream().map(Member::node).anyMatch(lockedOut)
         || !cluster.nodes().isLivenessKnown()

@@ -3,6 +3,7 @@ package io.ashlar.controller.internal.status;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.internal.attachment.PowerLossService;
+import io.ashlar.controller.internal.disks.Offer;
 import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.status.Finding.Severity;
@@ -230,8 +231,11 @@ public final class StatusService {
     backups.ifPresent(it -> all.addAll(BackupFindings.of(it, records, now)));
     backups.ifPresent(it -> all.addAll(new HistoryFindings(cluster, it, records, name).all()));
     RecoveredSnapshotFindings.of(records, name, samples.values()).ifPresent(all::add);
+    Set<NodeId> expected = Offer.expected(cluster.nodes());
+    Predicate<NodeId> explained = lockedOut.or(expected::contains);
+    all.addAll(AdoptionFindings.of(cluster.nodes(), records, name));
     nodes.stream()
-        .filter(node -> !lockedOut.test(node.id()))
+        .filter(node -> !explained.test(node.id()))
         .forEach(
             node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
     all.addAll(network.all());
@@ -257,7 +261,7 @@ public final class StatusService {
       all.addAll(new DiskClassFindings(cluster, name).of(records));
     }
     Findings.ofUnrecorded(UnrecordedReplicas.of(cluster)).ifPresent(all::add);
-    all.replaceAll(new LastResorts(cluster, lockedOut)::addedTo);
+    all.replaceAll(new LastResorts(cluster, explained)::addedTo);
     all.sort(Comparator.comparing(Finding::severity));
     return all;
   }

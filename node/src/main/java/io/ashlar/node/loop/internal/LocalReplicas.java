@@ -43,8 +43,13 @@ public final class LocalReplicas {
     this(new Pool(DiskClass.DEFAULT, loop, replicas, () -> false));
   }
 
+  /** Replaces a pool of the same class. One thread at a time. */
   public void add(Pool pool) {
-    pools.add(pool.diskClass.equals(DiskClass.DEFAULT) ? 0 : pools.size(), pool);
+    if (of(pool.diskClass).isPresent()) {
+      pools.replaceAll(it -> it.diskClass.equals(pool.diskClass) ? pool : it);
+    } else {
+      pools.add(pool.diskClass.equals(DiskClass.DEFAULT) ? 0 : pools.size(), pool);
+    }
   }
 
   /** The default class comes first. */

@@ -55,6 +55,7 @@ final class ChangeSentences {
               "POST /nodes/{node}/revoke",
               "Revoked the credentials of node {node}[, except its certificate{?tokensOnly}]"),
           entry("POST /authority/rotate", "Started to replace the certificate authority"),
+          entry("POST /nodes/{node}/adoption", "Had the disks of node {node} adopted"),
           entry("POST /nodes/{node}/token", "Issued a token for node {node}"),
           entry(
               "POST /nodes/{node}/disks", "Added disk {path} to node {node}[, erasing it{?erase}]"),

@@ -6,6 +6,7 @@ import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.controller.internal.node.AdoptionService;
 import io.ashlar.controller.internal.node.NodeOperations;
 import io.ashlar.controller.internal.trust.TrustService;
 import io.ashlar.controller.nodes.NodeStatus;
@@ -56,6 +57,7 @@ public final class NodesResource implements Resource {
         new Route(HandlerType.GET, "/nodes/{node}", "the node was not read", this::get),
         new Route(HandlerType.PATCH, "/nodes/{node}", "the node was not changed", this::change),
         new Route(HandlerType.DELETE, "/nodes/{node}", "the node was not deleted", this::delete),
+        new Route(HandlerType.POST, "/nodes/{node}/adoption", "the disks were not adopted", this::adopt),
         new Route(HandlerType.POST, "/nodes/{node}/token", "no token was made", this::token));
   }
 
@@ -76,6 +78,21 @@ public final class NodesResource implements Resource {
                         Arrays.stream(Scheduling.values()).map(Scheduling::text).toList()));
     operations.schedule(new NodeId(exchange.pathParam("node")), scheduling);
     get(exchange);
+  }
+
+  private record AdoptionRequest(String node) {}
+
+  private void adopt(Context exchange) {
+    Requests.requireOnly(exchange, Set.of());
+    String adopter = Json.read(exchange, AdoptionRequest.class).node();
+    if (adopter == null) {
+      throw new RefusedException(Kind.INVALID, "node is missing: name the one that has the disks");
+    }
+    Json.respond(
+        exchange,
+        200,
+        Json.TYPE,
+        new AdoptionService(cluster).adopt(new NodeId(exchange.pathParam("node")), new NodeId(adopter)));
   }
 
   /** The credentials with which a daemon joins as this node. */

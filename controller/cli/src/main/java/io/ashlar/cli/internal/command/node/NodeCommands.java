@@ -31,6 +31,7 @@ import picocli.CommandLine.Parameters;
       NodeCommands.Uncordon.class,
       NodeCommands.Drain.class,
       NodeCommands.Delete.class,
+      NodeAdoptCommand.class,
       NodeTokenCommand.class,
       NodeRevokeCommand.class
     })

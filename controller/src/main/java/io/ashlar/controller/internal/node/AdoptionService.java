@@ -1,0 +1,153 @@
+package io.ashlar.controller.internal.node;
+
+import io.ashlar.control.v1.AdoptReply;
+import io.ashlar.control.v1.AdoptRequest;
+import io.ashlar.control.v1.PoolDisk;
+import io.ashlar.controller.internal.disks.DiskRegistry;
+import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.NodeRecord;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.internal.RecordedDisks;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks a request to adopt a node's disks, and records it for {@link AdoptionReconciler}. */
+public record AdoptionService(Cluster cluster) {
+
+  /**
+   * @param diskClasses the pools that have moved
+   * @param refusals why each of the others has not
+   */
+  public record Outcome(List<String> diskClasses, List<String> refusals) {}
+
+  /**
+   * Adopts one pool after the other. Throws IN_PROGRESS until none is left that can be.
+   *
+   * @throws RefusedException if no pool has moved, and none can
+   */
+  public Outcome adopt(NodeId from, NodeId to) {
+    requirePossible(from, to);
+    Optional<RecordedDisks> disks = read(from);
+    List<String> refusals = new ArrayList<>();
+    for (String pool : disks.map(RecordedDisks::pools).orElse(List.of())) {
+      AdoptReply reply = begin(from, to, pool);
+      if (reply.getState() != AdoptReply.State.REFUSED) {
+        throw inProgress(from, to);
+      }
+      refusals.add("class %s: %s".formatted(pool, reply.getReason()));
+    }
+    List<String> moved = read(to).orElse(RecordedDisks.NONE).poolsFrom(from);
+    if (!moved.isEmpty()) {
+      return new Outcome(moved, refusals);
+    }
+    if (disks.isEmpty()) {
+      throw new RefusedException(
+          Kind.NOT_FOUND,
+          "there is no node '%s'. A node is forgotten once no volume needs it, and its disks can then"
+              + " be reused with 'ashlar disk add --erase'",
+          from);
+    }
+    if (refusals.isEmpty()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "node %s has reported no disks since feature level %d, so none can be told from an outdated"
+              + " copy. Start the new machine under the old node's name instead",
+          from,
+          Feature.DISK_ADOPTION.level());
+    }
+    throw new RefusedException(Kind.WRONG_STATE, "%s", String.join("; ", refusals));
+  }
+
+  private Optional<RecordedDisks> read(NodeId node) {
+    return cluster.nodes().disks().read(node).map(it -> RecordedDisks.of(it.value()));
+  }
+
+  private void requirePossible(NodeId from, NodeId to) {
+    if (from.equals(to)) {
+      throw new RefusedException(
+          Kind.INVALID, "node %s cannot adopt its own disks: it opens them at its start", from);
+    }
+    if (!cluster.volumes().allows(Feature.DISK_ADOPTION)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "adoption needs feature level %d: finish the upgrade; 'ashlar cluster get' shows what it"
+              + " waits for",
+          Feature.DISK_ADOPTION.level());
+    }
+    if (cluster.nodes().find(to).isEmpty()) {
+      throw NodeOperations.notFound(to.value());
+    }
+    if (cluster.nodes().isHeard(from)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "node %s is alive: power it off, and wait until it counts as unreachable",
+          from);
+    }
+  }
+
+  /**
+   * Has the new node check a pool, and records the adoption if it passes.
+   *
+   * @return DONE once it is recorded
+   */
+  AdoptReply begin(NodeId from, NodeId to, String pool) {
+    DiskRegistry registry = cluster.nodes().disks();
+    registry.flush(from);
+    Optional<Versioned<NodeRecord>> node = registry.read(from);
+    RecordedDisks disks = node.map(it -> RecordedDisks.of(it.value())).orElse(RecordedDisks.NONE);
+    Optional<NodeId> adopter = disks.adoption().map(RecordedDisks.Adoption::node);
+    if (adopter.filter(it -> !it.equals(to)).isPresent()) {
+      throw new RefusedException(
+          Kind.CONFLICT,
+          "node %s is adopting the disks of node %s. If it is down, that ends within a minute",
+          adopter.get(),
+          from);
+    }
+    // Reachable, but not heard: this controller has just started.
+    if (adopter.isPresent()
+        || disks.in(pool).isEmpty()
+        || registry.isInAdoption(from)
+        || cluster.nodes().isReachable(from)) {
+      return AdoptReply.getDefaultInstance();
+    }
+    AdoptReply reply = ask(node.orElseThrow().value(), to, pool, /* dryRun= */ true);
+    return reply.getState() != AdoptReply.State.DONE
+            || registry.swap(node.orElseThrow(), disks.adopting(to, pool))
+        ? reply
+        : AdoptReply.getDefaultInstance();
+  }
+
+  AdoptReply ask(NodeRecord from, NodeId to, String pool, boolean dryRun) {
+    RecordedDisks disks = RecordedDisks.of(from);
+    // A replacement often gets the same address.
+    boolean reused =
+        cluster.nodes().all().stream()
+            .filter(it -> !it.id().equals(from.id()) && it.reachable())
+            .anyMatch(it -> it.record().replicationAddress().equals(from.replicationAddress()));
+    AdoptRequest.Builder request =
+        AdoptRequest.newBuilder()
+            .addLabels(from.id().value())
+            .addAllLabels(disks.claimants())
+            .setOwnerAddress(reused ? "" : from.replicationAddress())
+            .setDryRun(dryRun);
+    for (RecordedDisks.Disk disk : disks.in(pool)) {
+      request.addDisks(PoolDisk.newBuilder().setId(disk.id()).setPool(pool).setDurableLsn(disk.lsn()));
+    }
+    try {
+      return cluster.agents().adopt(to, request.build());
+    } catch (AgentException failed) {
+      throw new RefusedException(Kind.UNREACHABLE, "%s", failed.getMessage());
+    }
+  }
+
+  private static RefusedException inProgress(NodeId from, NodeId to) {
+    return new RefusedException(
+        Kind.IN_PROGRESS, "node %s is still adopting the disks of node %s", to, from);
+  }
+}

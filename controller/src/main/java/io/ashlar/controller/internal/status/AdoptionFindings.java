@@ -1,0 +1,100 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.controller.internal.disks.Offer;
+import io.ashlar.controller.internal.status.Finding.Severity;
+import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.RecordedDisks;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.DiskClass;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Disks of an unreachable node that another node can see. */
+final class AdoptionFindings {
+  private AdoptionFindings() {}
+
+  static List<Finding> of(NodeDirectory nodes, List<VolumeRecord> volumes, Function<VolumeRecord, String> name) {
+    Map<NodeId, RecordedDisks.Adoption> running = nodes.disks().adoptions();
+    List<Finding> all = new ArrayList<>();
+    running.forEach((from, adoption) -> all.add(inProgress(nodes, from, adoption)));
+    Offer.all(nodes).stream()
+        .filter(it -> !running.containsKey(it.from()))
+        .forEach(it -> all.add(it.isViable() ? adoptable(it, exposed(nodes, it, volumes, name)) : notAdoptable(it)));
+    return all;
+  }
+
+  private static String disks(NodeId from, String pool) {
+    return "the disks%s of node %s".formatted(DiskClass.qualifier(pool), from);
+  }
+
+  private static Finding inProgress(NodeDirectory nodes, NodeId from, RecordedDisks.Adoption adoption) {
+    String problem =
+        nodes
+            .disks()
+            .lastReport(adoption.node())
+            .filter(it -> nodes.disks().of(from).disk(it.getProblemDisk()).isPresent())
+            .map(it -> it.getProblem())
+            .orElse("");
+    return new Finding(
+        Severity.WARNING,
+        FindingCode.ADOPTION_IN_PROGRESS,
+        "Node %s is adopting %s%s."
+            .formatted(
+                adoption.node(), disks(from, adoption.pool()), problem.isEmpty() ? "" : ": " + problem),
+        adoption.opened()
+            ? "The volumes' records are following. Those that are unverified or unreadable have"
+                + " their own findings."
+            : "Keep the disks attached, and the old machine off.",
+        "ashlar disk list --node " + adoption.node());
+  }
+
+  private static Action adopt(Offer offer) {
+    return Action.Verb.NODE_ADOPT.with(offer.from(), "--on", offer.to());
+  }
+
+  private static List<Finding.Subject> exposed(
+      NodeDirectory nodes, Offer offer, List<VolumeRecord> volumes, Function<VolumeRecord, String> name) {
+    return volumes.stream()
+        .filter(VolumeRecord::exists)
+        .filter(it -> nodes.disks().dependsOnOriginals(it.membership(), offer.from(), offer.pool()))
+        .map(it -> new Finding.Subject(it.id().value(), name.apply(it)))
+        .toList();
+  }
+
+  private static Finding adoptable(Offer offer, List<Finding.Subject> exposed) {
+    String caution =
+        exposed.isEmpty()
+            ? ""
+            : "Use the original disks: the node reported no shutdown, so a copy from its last moments"
+                + " would pass the check, and these volumes have no other in-sync replica. ";
+    return new Finding(
+        Severity.WARNING,
+        FindingCode.DISKS_ADOPTABLE,
+        "Node %s has %s, which is unreachable.".formatted(offer.to(), disks(offer.from(), offer.pool())),
+        caution + "If the old machine is off and stays off, delete its Node object, or:",
+        adopt(offer).command(),
+        exposed,
+        exposed.size(),
+        List.of(adopt(offer)));
+  }
+
+  private static Finding notAdoptable(Offer offer) {
+    String reason = offer.problem();
+    if (reason.isEmpty()) {
+      reason =
+          offer.occupied()
+              ? "it has its own disks of that class, and pools cannot be merged"
+              : "it has found only %d of the %d".formatted(offer.seen(), offer.total());
+    }
+    return new Finding(
+        Severity.WARNING,
+        FindingCode.DISKS_NOT_ADOPTABLE,
+        "Node %s cannot adopt %s: %s.".formatted(offer.to(), disks(offer.from(), offer.pool()), reason),
+        "Nothing was changed. Attach all the original disks to a node that has none of their class."
+            + " The command checks them again, and also searches devices outside the filter.",
+        adopt(offer).command());
+  }
+}

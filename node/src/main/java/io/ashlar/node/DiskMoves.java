@@ -1,0 +1,81 @@
+package io.ashlar.node;
+
+import io.ashlar.node.disk.NoDeviceException;
+import io.ashlar.node.disk.SmallFile;
+import io.ashlar.node.internal.adoption.AdoptionService;
+import io.ashlar.node.internal.adoption.DiskReporter;
+import io.ashlar.node.internal.adoption.DiskWatcher;
+import io.ashlar.node.internal.adoption.Handover;
+import io.ashlar.node.internal.adoption.PoolAdopter;
+import io.ashlar.node.pool.internal.DiskRouter;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires the adoption of other nodes' disks, and stops a node whose own disks were adopted. */
+final class DiskMoves implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskMoves.class);
+  private static final String SUPERSEDED = "superseded";
+
+  final AdoptionService service;
+  private final DiskWatcher watcher;
+  private final DiskReporter reporter;
+
+  DiskMoves(NodeResources node, Pools pools, DiskReporter reporter) {
+    this.reporter = reporter;
+    Handover handover = handover(node, pools.clusterId());
+    service = new AdoptionService(new PoolAdopter(handover, pools, pools::reopen), reporter);
+    watcher = new DiskWatcher(handover, new DiskRouter(pools), reporter);
+    pools.beforeClosing(pool -> reporter.sample(pool.diskClass(), pool.disks()));
+    watcher.start();
+  }
+
+  static Handover handover(NodeResources node, String clusterId) {
+    return new Handover(
+        node.stateDir.path(),
+        node.config.disks(),
+        List::of,
+        clusterId,
+        node.config.node(),
+        node.storeLoop);
+  }
+
+  /** Ends the process at once: its volumes would serve data that is no longer current. */
+  static void stopSuperseded(Path stateDir, String adopter) {
+    try {
+      SmallFile.replace(stateDir.resolve(SUPERSEDED), adopter.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException failed) {
+      LOG.warn("event=superseded_not_stored reason=\"{}\"", failed.toString());
+    }
+    LOG.error("event=superseded reason=\"{}\"", explanation(stateDir, adopter));
+    Runtime.getRuntime().halt(1);
+  }
+
+  static void requireNotSuperseded(Path stateDir) throws IOException {
+    Path file = stateDir.resolve(SUPERSEDED);
+    if (Files.exists(file)) {
+      throw new NoDeviceException(explanation(stateDir, Files.readString(file)));
+    }
+  }
+
+  private static String explanation(Path stateDir, String adopter) {
+    return ("node %s has adopted this node's disks, so those here must not be used. They were not"
+            + " erased: if it adopted copies that were taken while this node ran, these may hold"
+            + " later writes. To rejoin the cluster, detach or erase them, and delete %s")
+        .formatted(adopter, stateDir);
+  }
+
+  /** Call once the pools are closed, before the last heartbeat. */
+  void poolsClosed() {
+    reporter.stop();
+  }
+
+  @Override
+  public void close() {
+    watcher.close();
+  }
+}

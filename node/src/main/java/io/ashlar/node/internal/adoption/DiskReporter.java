@@ -1,0 +1,102 @@
+package io.ashlar.node.internal.adoption;
+
+import io.ashlar.control.v1.HeartbeatReply;
+import io.ashlar.control.v1.HeartbeatRequest;
+import io.ashlar.control.v1.NodeDiskReport;
+import io.ashlar.control.v1.PoolDisk;
+import io.ashlar.model.internal.Feature;
+import io.ashlar.node.agent.HeartbeatListener;
+import io.ashlar.node.pool.NodeDisks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the controllers in every heartbeat which disks this node has and how far their logs are
+ * durable. That is the evidence by which another node later tells them from outdated copies.
+ * Thread-safe.
+ */
+public final class DiskReporter implements HeartbeatListener {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskReporter.class);
+  private static final int FOREIGN_MAX = 256;
+
+  private final IntSupplier featureLevel;
+  private final Consumer<String> superseded;
+  private final Map<String, List<PoolDisk>> pools = new TreeMap<>();
+  private final NodeDiskReport.Builder report = NodeDiskReport.newBuilder();
+  private boolean complete;
+
+  /**
+   * @param superseded receives the node that has adopted this node's disks
+   */
+  public DiskReporter(IntSupplier featureLevel, Consumer<String> superseded) {
+    this.featureLevel = featureLevel;
+    this.superseded = superseded;
+  }
+
+  /** Call on the pool's loop. */
+  public void sample(String diskClass, NodeDisks disks) {
+    if (disks.isStopped()) {
+      return;
+    }
+    List<PoolDisk> now = new ArrayList<>();
+    disks
+        .positions()
+        .forEach(
+            (id, lsn) -> {
+              PoolDisk.Builder disk = PoolDisk.newBuilder().setId(id).setPool(diskClass);
+              lsn.ifPresent(disk::setDurableLsn);
+              now.add(disk.build());
+            });
+    update(diskClass, now);
+  }
+
+  private synchronized void update(String diskClass, List<PoolDisk> disks) {
+    if (!disks.equals(pools.put(diskClass, disks))) {
+      report.setSequence(report.getSequence() + 1).clearDisks();
+      pools.values().forEach(report::addAllDisks);
+    }
+  }
+
+  /** Call once all pools are sampled: a report without one would drop it from the record. */
+  public synchronized void start() {
+    complete = true;
+  }
+
+  /** Call once all pools are closed. */
+  public synchronized void stop() {
+    report.setSequence(report.getSequence() + 1).setStopped(true);
+  }
+
+  synchronized void foreign(SortedSet<Long> disks) {
+    List<Long> ids = disks.stream().limit(FOREIGN_MAX).toList();
+    if (!ids.equals(report.getForeignList())) {
+      report.clearForeign().addAllForeign(ids).clearProblemDisk().clearProblem();
+    }
+  }
+
+  synchronized void problem(long disk, String reason) {
+    if (!reason.isEmpty() && !reason.equals(report.getProblem())) {
+      LOG.warn("event=disks_not_adopted reason=\"{}\"", reason);
+    }
+    report.setProblemDisk(disk).setProblem(reason);
+  }
+
+  @Override
+  public synchronized Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
+    if (complete && Feature.DISK_ADOPTION.enabledAt(featureLevel.getAsInt())) {
+      request.setDisks(report.build());
+    }
+    return reply -> {
+      if (!reply.getSupersededBy().isEmpty()) {
+        superseded.accept(reply.getSupersededBy());
+      }
+    };
+  }
+}

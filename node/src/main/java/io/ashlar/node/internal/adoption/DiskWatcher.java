@@ -1,0 +1,71 @@
+package io.ashlar.node.internal.adoption;
+
+import io.ashlar.guard.RareLog;
+import io.ashlar.node.pool.DiskChanges;
+import io.ashlar.node.pool.internal.DiskRouter;
+import io.ashlar.store.DiskIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
+
+/** Looks for other nodes' disks at the configured paths, on its own thread. Reads only labels. */
+public final class DiskWatcher implements AutoCloseable {
+  private static final RareLog RARE = new RareLog(LoggerFactory.getLogger(DiskWatcher.class));
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /** A node that has disks seldom adopts more, and should not keep other devices awake. */
+  private static final int INTERVALS_WITH_DISKS = 30;
+
+  private final Handover handover;
+  private final DiskRouter disks;
+  private final DiskReporter reporter;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("disk-watcher").daemon().factory());
+  private long intervals;
+
+  public DiskWatcher(Handover handover, DiskRouter disks, DiskReporter reporter) {
+    this.handover = handover;
+    this.disks = disks;
+    this.reporter = reporter;
+  }
+
+  public void start() {
+    var _ = thread.scheduleWithFixedDelay(this::look, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void look() {
+    try {
+      Set<Path> own =
+          disks.list().stream()
+              .map(DiskRouter.Listed::disk)
+              .filter(it -> it.state() != DiskChanges.State.LEFT_OUT)
+              .map(DiskChanges.View::path)
+              .collect(Collectors.toSet());
+      if (own.isEmpty() || intervals++ % INTERVALS_WITH_DISKS == 0) {
+        reporter.foreign(
+            handover.settings().labelled(handover.declared().get(), own).values().stream()
+                .filter(it -> it.cluster().equals(handover.cluster()))
+                .filter(it -> !it.node().equals(handover.self()))
+                .map(DiskIdentity::diskId)
+                .collect(Collectors.toCollection(TreeSet::new)));
+      }
+    } catch (IOException | RuntimeException failed) { // an escaping one would end the schedule
+      RARE.warn("look", "event=disks_not_listed reason=\"{}\"", failed.toString());
+    } catch (InterruptedException ending) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdown();
+  }
+}

@@ -1,0 +1,138 @@
+package io.ashlar.node.internal.adoption;
+
+import io.ashlar.control.HostPort;
+import io.ashlar.control.v1.AdoptReply;
+import io.ashlar.control.v1.AdoptRequest;
+import io.ashlar.model.Invariants;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.DiskClass;
+import io.ashlar.node.disk.Remedies;
+import io.ashlar.node.pool.DiskChanges;
+import io.ashlar.node.pool.DiskRefusal;
+import io.ashlar.node.pool.internal.DiskClasses;
+import io.ashlar.store.pool.DiskPool;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.Socket;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Carries out one adoption request. Blocking; one thread at a time. */
+public final class PoolAdopter {
+  private static final int PROBE_MILLIS = 1_000;
+
+  /** Opens the disks that a class's state directory names, in place of its retired pool. */
+  @FunctionalInterface
+  public interface Reopener {
+    void reopen(String diskClass) throws IOException, InterruptedException;
+  }
+
+  private final Handover handover;
+  private final DiskClasses classes;
+  private final Reopener reopener;
+
+  public PoolAdopter(Handover handover, DiskClasses classes, Reopener reopener) {
+    this.handover = handover;
+    this.classes = classes;
+    this.reopener = reopener;
+  }
+
+  AdoptReply run(AdoptRequest request) throws InterruptedException {
+    Handover.Wanted wanted = wanted(request);
+    boolean begun = handover.isUnfinished(wanted.pool());
+    try {
+      if (begun && !request.getDryRun()) {
+        handover.finish(wanted.pool());
+      }
+      if (handover.hasTaken(wanted)) {
+        begun = true;
+      } else if (!begun) {
+        take(wanted, request);
+        begun = true;
+      } else if (!request.getDryRun()) {
+        return reply(AdoptReply.State.REFUSED, "it has adopted other disks of this class");
+      }
+      if (!request.getDryRun() && classes.pool(wanted.pool()).retire()) {
+        reopener.reopen(wanted.pool());
+      }
+      return reply(AdoptReply.State.DONE, "");
+    } catch (DiskRefusal | IOException failed) {
+      return reply(
+          begun || handover.isUnfinished(wanted.pool())
+              ? AdoptReply.State.IN_PROGRESS
+              : AdoptReply.State.REFUSED,
+          failed instanceof IOException io ? Remedies.explain(io) : failed.getMessage());
+    }
+  }
+
+  private void take(Handover.Wanted wanted, AdoptRequest request)
+      throws IOException, DiskRefusal, InterruptedException {
+    requireNoDisks(wanted.pool());
+    requireDown(wanted.labels().getFirst(), request.getOwnerAddress());
+    try (Handover.Locked locked = handover.lock(wanted, List.of())) {
+      if (request.getDryRun()) {
+        return;
+      }
+      if (!classes.pool(wanted.pool()).retire()) {
+        throw hasDisks(wanted.pool());
+      }
+      handover.commit(wanted, locked);
+    }
+  }
+
+  /** Two pools cannot be merged: both may hold a replica of one volume. */
+  private void requireNoDisks(String pool) throws DiskRefusal, InterruptedException {
+    DiskChanges own = classes.pools().get(pool);
+    if (own != null && own.list().stream().anyMatch(it -> !it.id().isEmpty())) {
+      throw hasDisks(pool);
+    }
+  }
+
+  private DiskRefusal hasDisks(String pool) {
+    return new DiskRefusal(
+        DiskRefusal.Kind.WRONG_STATE,
+        "%s has its own disks of class %s, and pools cannot be merged: attach the disks to a node"
+            + " that starts without any of that class",
+        handover.self(),
+        pool);
+  }
+
+  /** A node that has only lost the controllers still writes, to the originals of these disks. */
+  private static void requireDown(String owner, String address) throws DiskRefusal {
+    if (address.isEmpty()) {
+      return;
+    }
+    try (Socket probe = new Socket(Proxy.NO_PROXY)) {
+      probe.connect(HostPort.parse(address).address(), PROBE_MILLIS);
+    } catch (IOException down) {
+      return;
+    }
+    throw new DiskRefusal(
+        DiskRefusal.Kind.WRONG_STATE,
+        "node %s still accepts connections at %s: power it off first",
+        owner,
+        address);
+  }
+
+  /**
+   * @throws IllegalArgumentException unless the request names the disks of exactly one pool
+   */
+  static Handover.Wanted wanted(AdoptRequest request) {
+    List<String> pools = request.getDisksList().stream().map(it -> it.getPool()).distinct().toList();
+    Invariants.require(
+        pools.size() == 1
+            && request.getLabelsCount() > 0
+            && request.getDisksCount() <= DiskPool.DISKS_MAX,
+        "an adoption names a node, and 1 to %s disks of one class",
+        DiskPool.DISKS_MAX);
+    return new Handover.Wanted(
+        DiskClass.parse(pools.getFirst()),
+        request.getDisksList().stream()
+            .collect(Collectors.toMap(it -> it.getId(), it -> it.getDurableLsn(), Math::max)),
+        request.getLabelsList().stream().map(it -> new NodeId(it).value()).toList());
+  }
+
+  private static AdoptReply reply(AdoptReply.State state, String reason) {
+    return AdoptReply.newBuilder().setState(state).setReason(reason).build();
+  }
+}
