@@ -80,7 +80,8 @@ record StoredDefaults(@StoredAs("avoidEphemeralNodes") boolean avoidEphemeralNod
           machine.cordoned(),
           machine.drainProtected(),
           machine.quarantined(),
-          labels);
+          labels,
+          machine.declaredDisks());
     }
   }
 }

@@ -7,19 +7,25 @@ import io.ashlar.node.internal.adoption.DiskReporter;
 import io.ashlar.node.internal.adoption.DiskWatcher;
 import io.ashlar.node.internal.adoption.Handover;
 import io.ashlar.node.internal.adoption.PoolAdopter;
+import io.ashlar.node.pool.internal.DeclaredDisks;
 import io.ashlar.node.pool.internal.DiskRouter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Wires the adoption of other nodes' disks, and stops a node whose own disks were adopted. */
+/**
+ * Wires declared disks and the adoption of other nodes' disks, and stops a node whose own disks
+ * were adopted.
+ */
 final class DiskMoves implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskMoves.class);
   private static final String SUPERSEDED = "superseded";
+  private static final Path DEVICES = Path.of("/dev");
 
   final AdoptionService service;
   private final DiskWatcher watcher;
@@ -27,18 +33,30 @@ final class DiskMoves implements AutoCloseable {
 
   DiskMoves(NodeResources node, Pools pools, DiskReporter reporter) {
     this.reporter = reporter;
-    Handover handover = handover(node, pools.clusterId());
+    Handover handover =
+        handover(
+            node,
+            pools.clusterId(),
+            () -> DeclaredDisks.paths(reporter.declared().orElse(""), DEVICES));
+    DeclaredDisks declared =
+        new DeclaredDisks(
+            node.stateDir.path(),
+            DEVICES,
+            node.config.disks(),
+            pools,
+            pools.clusterId(),
+            node.config.node());
     service = new AdoptionService(new PoolAdopter(handover, pools, pools::reopen), reporter);
-    watcher = new DiskWatcher(handover, new DiskRouter(pools), reporter);
+    watcher = new DiskWatcher(declared, handover, new DiskRouter(pools), reporter);
     pools.beforeClosing(pool -> reporter.sample(pool.diskClass(), pool.disks()));
     watcher.start();
   }
 
-  static Handover handover(NodeResources node, String clusterId) {
+  static Handover handover(NodeResources node, String clusterId, Supplier<List<Path>> declared) {
     return new Handover(
         node.stateDir.path(),
         node.config.disks(),
-        List::of,
+        declared,
         clusterId,
         node.config.node(),
         node.storeLoop);

@@ -39,7 +39,11 @@ final class EngineSampler {
    *     tells the controllers that the daemon is starting.
    */
   EngineSampler(
-      DataLoop loop, NodeMetrics metrics, ProgressMonitor progress, DiskReporter disks, List<String> classes) {
+      DataLoop loop,
+      NodeMetrics metrics,
+      ProgressMonitor progress,
+      DiskReporter disks,
+      List<String> classes) {
     this.disks = disks;
     this.progress = progress;
     this.loop = loop;

@@ -7,6 +7,7 @@ import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.node.pool.Opening;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -61,7 +62,7 @@ final class PendingDisks {
   }
 
   private Opened open(String clusterId) throws IOException, InterruptedException {
-    DiskMoves.handover(node, clusterId).resume();
+    DiskMoves.handover(node, clusterId, List::of).resume();
     Map<String, DiskOpening> located =
         opening(node, memory, clusterId, DiskClass.DEFAULT)
             .withOtherClasses(name -> opening(node, memory, clusterId, name));

@@ -130,8 +130,7 @@ final class Pools implements DiskClasses, AutoCloseable {
       throw new IOException("the node daemon is ending");
     }
     find(diskClass).ifPresent(it -> it.disks().close());
-    int others =
-        (int) running.stream().filter(it -> !it.diskClass().equals(diskClass)).count();
+    int others = (int) running.stream().filter(it -> !it.diskClass().equals(diskClass)).count();
     NodeDisks disks =
         PendingDisks.opening(node, memory, clusterId, diskClass).withoutDisks(others + 1).open();
     add(diskClass, disks);

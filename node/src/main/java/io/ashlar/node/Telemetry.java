@@ -26,7 +26,8 @@ final class Telemetry {
     this.node = node;
     this.progress = new ProgressMonitor(node.config.node(), node.dependencies, node.clock, metrics);
     this.disks =
-        new DiskReporter(node.level::current, by -> DiskMoves.stopSuperseded(node.stateDir.path(), by));
+        new DiskReporter(
+            node.level::current, by -> DiskMoves.stopSuperseded(node.stateDir.path(), by));
     this.sampler = new EngineSampler(node.storeLoop, metrics, progress, disks, node.classesInUse);
     this.problems = new VolumeProblems(node.clock);
     this.status = new NodeStatus(node.level, problems);

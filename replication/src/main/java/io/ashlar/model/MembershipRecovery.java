@@ -105,7 +105,8 @@ public final class MembershipRecovery {
     Comparator<Copy> age =
         Comparator.comparingInt(Copy::promisedEpoch)
             .thenComparing(
-                it -> recorded.member(it.replica()).map(Member::node).equals(Optional.of(it.node())));
+                it ->
+                    recorded.member(it.replica()).map(Member::node).equals(Optional.of(it.node())));
     Map<Long, Copy> byReplica = new LinkedHashMap<>();
     copies.forEach(it -> byReplica.merge(it.replica(), it, BinaryOperator.maxBy(age)));
     return List.copyOf(byReplica.values());
@@ -118,7 +119,8 @@ public final class MembershipRecovery {
       next =
           next.withMember(
               copy.replica(),
-              it -> it.incarnation() == copy.incarnation() ? AdoptionRules.on(it, copy.node()) : it);
+              it ->
+                  it.incarnation() == copy.incarnation() ? AdoptionRules.on(it, copy.node()) : it);
     }
     return next;
   }
@@ -200,7 +202,8 @@ public final class MembershipRecovery {
             List.of(chosen.replica()),
             recorded.lineage(),
             chosen.view().generation());
-    return withPendingRollback(viewed(free(located(recorded, others), copies), only, others), recorded, copies);
+    return withPendingRollback(
+        viewed(free(located(recorded, others), copies), only, others), recorded, copies);
   }
 
   /** Without a coordinator, and with an epoch above every one in use. */

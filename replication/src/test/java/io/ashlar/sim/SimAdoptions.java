@@ -41,7 +41,8 @@ record SimAdoptions(SimCluster cluster, SimRng rng, Nemesis nemesis) {
 
   private void afterShutdown(SimNode node, long life) {
     boolean synced =
-        node.engine().replicas().stream().allMatch(it -> it.meta().isParked() || it.meta().closed());
+        node.engine().replicas().stream()
+            .allMatch(it -> it.meta().isParked() || it.meta().closed());
     if (node.life() == life && synced && node.disks().allWork() && cluster.injectsFaults()) {
       replace(node);
     } else {
@@ -113,7 +114,8 @@ record SimAdoptions(SimCluster cluster, SimRng rng, Nemesis nemesis) {
         .after(
             5 * SimCluster.SECOND,
             () -> {
-              if (!cluster.records().view().membership().members().stream().allMatch(Member::inSync)) {
+              if (!cluster.records().view().membership().members().stream()
+                  .allMatch(Member::inSync)) {
                 prompt(cluster);
               }
             });

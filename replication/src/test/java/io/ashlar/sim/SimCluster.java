@@ -81,7 +81,7 @@ public final class SimCluster {
   private final SimNetwork network;
   private final SimRecordStore records;
   private final Map<NodeId, SimNode> nodes = new TreeMap<>();
-  
+
   /** Records and pending work may still name a node whose disks have moved. */
   private final Map<NodeId, SimNode> formerNames = new TreeMap<>();
 

@@ -161,7 +161,12 @@ public final class SimNetwork {
     events.after(
         delay(),
         () -> {
-          boolean reachable = to != null && to.id().equals(toId) && to.up() && !isCut(from.id(), toId) && !isCut(toId, from.id());
+          boolean reachable =
+              to != null
+                  && to.id().equals(toId)
+                  && to.up()
+                  && !isCut(from.id(), toId)
+                  && !isCut(toId, from.id());
           if (reachable) {
             open(from, loop, fromLife, to, handler);
           } else {

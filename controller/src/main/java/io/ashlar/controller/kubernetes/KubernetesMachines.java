@@ -83,7 +83,8 @@ final class KubernetesMachines implements Machines, AutoCloseable {
             && !Pods.isTrue(
                 node.getMetadata().getAnnotations().getOrDefault(Machine.ALLOW_DRAIN, "")),
         taints.contains(QUARANTINE_TAINT),
-        node.getMetadata().getLabels());
+        node.getMetadata().getLabels(),
+        node.getMetadata().getAnnotations().getOrDefault(Machine.DISKS, ""));
   }
 
   @Override

@@ -117,8 +117,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
       return;
     }
     boolean known =
-        nodes.disks().of(caller).adoption().isEmpty() && nodes.heartbeat(
-            caller, request.getInstance(), ControlMapping.pools(request.getPoolsList()));
+        nodes.disks().of(caller).adoption().isEmpty()
+            && nodes.heartbeat(
+                caller, request.getInstance(), ControlMapping.pools(request.getPoolsList()));
     if (known) {
       nodes.faults().report(caller, request.getProblemsList());
       reportNetwork(caller, request);
@@ -141,6 +142,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     features.ifPresent(gate -> reply.setFeatureLevel(gate.level()));
     if (known) {
       participant.accept(request, reply);
+      if (features.filter(gate -> !Feature.DECLARED_DISKS.enabledAt(gate.level())).isEmpty()) {
+        nodes.machine(caller).ifPresent(it -> reply.setDeclaredDisks(it.declaredDisks()));
+      }
     }
     notReadyReason.apply(caller).ifPresent(reply::setNotReadyReason);
     for (String id : request.getClaimsWantedList()) {

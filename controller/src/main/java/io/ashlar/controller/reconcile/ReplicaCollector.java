@@ -69,7 +69,10 @@ public final class ReplicaCollector {
   /** During an adoption, the record of a clone beside a replica may still name the former node. */
   private BiPredicate<VolumeId, NodeId> possibleSources() {
     Set<String> adopting = cluster.nodes().disks().readClaimants();
-    return cluster.cloneSources().possibleSources().or((_, node) -> adopting.contains(node.value()));
+    return cluster
+        .cloneSources()
+        .possibleSources()
+        .or((_, node) -> adopting.contains(node.value()));
   }
 
   private boolean isUnneeded(Versioned<Grave> versioned) {

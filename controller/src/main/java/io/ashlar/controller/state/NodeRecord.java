@@ -53,12 +53,35 @@ public record NodeRecord(
       int maxVolumes,
       String version,
       Scheduling scheduling) {
-    this(id, stateDirId, instance, bootId, topology, pools, agentAddress, replicationAddress, maxVolumes, version, scheduling, Optional.empty());
+    this(
+        id,
+        stateDirId,
+        instance,
+        bootId,
+        topology,
+        pools,
+        agentAddress,
+        replicationAddress,
+        maxVolumes,
+        version,
+        scheduling,
+        Optional.empty());
   }
 
   @Internal
   public NodeRecord withDisks(RecordedDisks next) {
-    return new NodeRecord(id, stateDirId, instance, bootId, topology, pools, agentAddress, replicationAddress, maxVolumes, version, scheduling,
+    return new NodeRecord(
+        id,
+        stateDirId,
+        instance,
+        bootId,
+        topology,
+        pools,
+        agentAddress,
+        replicationAddress,
+        maxVolumes,
+        version,
+        scheduling,
         Optional.of(next).filter(it -> !it.equals(RecordedDisks.NONE)));
   }
 

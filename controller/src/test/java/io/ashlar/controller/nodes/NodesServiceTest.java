@@ -123,6 +123,15 @@ final class NodesServiceTest {
   }
 
   @Test
+  void aNodeGetsItsDeclaredDisksOnceItsMachineIsKnown() {
+    Controller controller = controllerWith(2);
+    assertThat(controller.heartbeat(OptionalLong.empty()).hasDeclaredDisks()).isFalse();
+    machines.existing.addAll(List.of("n0", "n1"));
+    assertThat(controller.heartbeat(OptionalLong.empty()).getDeclaredDisks())
+        .isEqualTo("/dev/of-n0");
+  }
+
+  @Test
   void aCurrentNodeGetsNoAddresses() {
     Controller controller = controllerWith(3);
     OptionalLong version = controller.version();
@@ -285,7 +294,7 @@ final class NodesServiceTest {
     @Override
     public Optional<Machine> cached(NodeId node) {
       lookedUp.add(node.value());
-      return Optional.of(new Machine(true, false, false, false, Map.of()))
+      return Optional.of(new Machine(true, false, false, false, Map.of(), "/dev/of-" + node))
           .filter(_ -> existing.contains(node.value()));
     }
 

@@ -65,7 +65,8 @@ final class AdoptionScenario {
           }
         };
     IntStream.range(0, world.random.nextInt(2, 5))
-        .forEach(_ -> world.addNode("zone", POOL_BYTES).adoption.format(world.random.nextInt(1, 4)));
+        .forEach(
+            _ -> world.addNode("zone", POOL_BYTES).adoption.format(world.random.nextInt(1, 4)));
     timeline.run(Duration.ofMinutes(1));
     timeline.runUntilCalm();
     IntStream.range(0, 6).forEach(_ -> users.create());
@@ -75,7 +76,9 @@ final class AdoptionScenario {
       world.claims.forEach(claim -> claim.wantsPod = world.random.nextInt(3) > 0);
       timeline.note("pods_stopped", "");
       timeline.runUntilCalm();
-      replace(world.pick(world.nodes.values().stream().filter(it -> it.adoption.has(pool(it))).toList()));
+      replace(
+          world.pick(
+              world.nodes.values().stream().filter(it -> it.adoption.has(pool(it))).toList()));
       timeline.runUntilCalm();
       new ConvergenceChecks(world).check(world.controllers.any());
       world.claims.forEach(this::requireIntact);
@@ -100,7 +103,12 @@ final class AdoptionScenario {
 
   private void requireIntact(ModelClaim claim) {
     Set<String> findings =
-        world.controllers.any().client().findingsByVolume().getOrDefault(claim.volume.id.value(), Set.of());
+        world
+            .controllers
+            .any()
+            .client()
+            .findingsByVolume()
+            .getOrDefault(claim.volume.id.value(), Set.of());
     Violation.require(
         claim.volume.good().findAny().isPresent() && !findings.contains("DataLost"),
         "an adoption has lost a volume: %s %s",
@@ -111,7 +119,8 @@ final class AdoptionScenario {
   private void replace(ModelNode old) {
     ModelNode next = world.addNode(old.zone, POOL_BYTES);
     next.adoption.format(0);
-    List<ModelAdoption.Disk> outdated = old.adoption.own.stream().map(ModelAdoption.Disk::copy).toList();
+    List<ModelAdoption.Disk> outdated =
+        old.adoption.own.stream().map(ModelAdoption.Disk::copy).toList();
     List<ModelReplica> outdatedContent =
         old.all().stream().map(it -> ModelAdoption.copy(it, next)).toList();
     SimStore.Backup backup = world.store.backup();
@@ -120,7 +129,8 @@ final class AdoptionScenario {
     if (!crashed) {
       old.adoption.shutDown();
     }
-    // What was written after the last heartbeat leaves no evidence, so a copy must not be from then.
+    // What was written after the last heartbeat leaves no evidence, so a copy must not be from
+    // then.
     world.exclusively(() -> world.controllers.running().forEach(old::heartbeat));
     timeline.note("machines_lost", old);
     old.stop();
@@ -155,7 +165,8 @@ final class AdoptionScenario {
       requireStopped(old);
     }
     if (!deleted && world.claims.stream().noneMatch(it -> it.replicas > 0 && needsAll(it))) {
-      Violation.require(known.containsAll(world.replicaIds), "a replica is rebuilt in spite of the adoption");
+      Violation.require(
+          known.containsAll(world.replicaIds), "a replica is rebuilt in spite of the adoption");
       world.count("rebuilds_spared");
     }
     old.wipe();
@@ -230,7 +241,9 @@ final class AdoptionScenario {
             .toList();
     String wanted = "ashlar node adopt %s --on %s".formatted(old.id, next.id);
     Violation.require(
-        actions.stream().anyMatch(it -> it.command().equals(wanted)), "status does not advise '%s'", wanted);
+        actions.stream().anyMatch(it -> it.command().equals(wanted)),
+        "status does not advise '%s'",
+        wanted);
     Violation.require(
         actions.stream().allMatch(it -> it.warning().isEmpty()),
         "status advises giving up data that the disks have: %s",
@@ -243,7 +256,11 @@ final class AdoptionScenario {
     Set<String> exposed =
         world.records().stream()
             .filter(it -> crashed && it.exists() && !it.membership().inSync().isEmpty())
-            .filter(it -> it.membership().members().stream().filter(Member::inSync).allMatch(member -> member.node().equals(old.id)))
+            .filter(
+                it ->
+                    it.membership().members().stream()
+                        .filter(Member::inSync)
+                        .allMatch(member -> member.node().equals(old.id)))
             .map(it -> it.id().value())
             .collect(Collectors.toSet());
     Set<String> named =
@@ -263,7 +280,8 @@ final class AdoptionScenario {
         () -> {
           timeline.note("crashes_" + kind, step);
           world.count("crashes_at_step_" + step);
-          outage = Duration.ofSeconds(kind == Crash.ADOPTER_FOR_LONG ? 90 : world.random.nextInt(2, 20));
+          outage =
+              Duration.ofSeconds(kind == Crash.ADOPTER_FOR_LONG ? 90 : world.random.nextInt(2, 20));
           switch (kind) {
             case NONE -> {}
             case LEADER -> world.controllers.expireLease();

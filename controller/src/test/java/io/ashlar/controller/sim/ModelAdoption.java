@@ -112,7 +112,10 @@ final class ModelAdoption {
     }
     sync();
     NodeDiskReport.Builder report =
-        NodeDiskReport.newBuilder().setSequence(sequence).setProblemDisk(problemDisk).setProblem(problem);
+        NodeDiskReport.newBuilder()
+            .setSequence(sequence)
+            .setProblemDisk(problemDisk)
+            .setProblem(problem);
     report.setStopped(stopped);
     for (Disk disk : own) {
       report.addDisks(
@@ -129,7 +132,8 @@ final class ModelAdoption {
                 replica ->
                     world.records().stream()
                         .flatMap(it -> it.replicas().stream())
-                        .anyMatch(it -> it.node().equals(node.id) && it.replica() == replica.replica)),
+                        .anyMatch(
+                            it -> it.node().equals(node.id) && it.replica() == replica.replica)),
         "node %s is stopped, though a record names its replica",
         node.id);
     world.count("nodes_superseded");
@@ -161,7 +165,8 @@ final class ModelAdoption {
     List<PoolDisk> wanted = request.getDisksList();
     if (wanted.stream().allMatch(it -> takenAtLsn.containsKey(it.getId()))) {
       return Optional.of("outdated")
-          .filter(_ -> wanted.stream().anyMatch(it -> takenAtLsn.get(it.getId()) < it.getDurableLsn()));
+          .filter(
+              _ -> wanted.stream().anyMatch(it -> takenAtLsn.get(it.getId()) < it.getDurableLsn()));
     }
     if (!own.isEmpty()) {
       return Optional.of("it has its own disks");
@@ -205,7 +210,13 @@ final class ModelAdoption {
   static ModelReplica copy(ModelReplica replica, ModelNode node) {
     Member member =
         new Member(
-            replica.replica, node.id, DiskClass.DEFAULT, replica.incarnation, ReplicaState.EMPTY, 0, 0);
+            replica.replica,
+            node.id,
+            DiskClass.DEFAULT,
+            replica.incarnation,
+            ReplicaState.EMPTY,
+            0,
+            0);
     ModelReplica copy =
         new ModelReplica(node, replica.volume, member, replica.sizeBytes, replica.promise);
     copy.writes = replica.writes;

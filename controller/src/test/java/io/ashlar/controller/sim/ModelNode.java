@@ -205,7 +205,8 @@ final class ModelNode {
     if (link.deliverDelayed()) {
       coordinators.values().forEach(ModelCoordinator::recordMayHaveChanged);
     }
-    List<Pool> reports = pools.values().stream().filter(adoption::has).map(ModelPool::report).toList();
+    List<Pool> reports =
+        pools.values().stream().filter(adoption::has).map(ModelPool::report).toList();
     try {
       if (!registeredWith.contains(controller)) {
         World.<RegisterReply>call(

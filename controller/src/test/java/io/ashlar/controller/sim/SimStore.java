@@ -71,14 +71,16 @@ final class SimStore {
     Entry entry = new Entry(key, value, ++revision);
     Entry old = data.get(collection).put(key, entry);
     changed(collection, new Change(key, Optional.of(entry), revision));
-    changes -= collection == Collection.NODES && old != null && isLogProgress(old.value(), value) ? 1 : 0;
+    changes -=
+        collection == Collection.NODES && old != null && isLogProgress(old.value(), value) ? 1 : 0;
     return revision;
   }
 
   /** It lasts for as long as a pod writes. */
   private static boolean isLogProgress(String before, String after) {
     String positions = "\"(lsn|sequence)\":\"?[0-9]+";
-    return !before.equals(after) && before.replaceAll(positions, "").equals(after.replaceAll(positions, ""));
+    return !before.equals(after)
+        && before.replaceAll(positions, "").equals(after.replaceAll(positions, ""));
   }
 
   private void changed(Collection collection, Change change) {

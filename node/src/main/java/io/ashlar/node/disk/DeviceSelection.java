@@ -87,7 +87,9 @@ public final class DeviceSelection {
   @Internal
   public static List<Path> readable(Pattern filter) throws IOException {
     List<Path> matching = matching(filter);
-    return matching.isEmpty() ? matching : searchable().stream().filter(matching::contains).toList();
+    return matching.isEmpty()
+        ? matching
+        : searchable().stream().filter(matching::contains).toList();
   }
 
   /** The devices on which a disk that changed its name is looked for. */

@@ -265,7 +265,8 @@ public final class DiskOpening {
             .toList();
     return !labels.isEmpty()
         && labels.stream()
-            .allMatch(it -> it.cluster().equals(owner.cluster()) && !it.node().equals(owner.node()));
+            .allMatch(
+                it -> it.cluster().equals(owner.cluster()) && !it.node().equals(owner.node()));
   }
 
   private void look(Path device) throws IOException {

@@ -130,7 +130,8 @@ public record DiskSettings(
   private static Map<Path, DiskIdentity> identities(List<Sighting> sightings) {
     Map<Path, DiskIdentity> found = new LinkedHashMap<>();
     sightings.forEach(
-        it -> it.label().ifPresent(label -> found.put(it.path().toAbsolutePath(), label.identity())));
+        it ->
+            it.label().ifPresent(label -> found.put(it.path().toAbsolutePath(), label.identity())));
     return found;
   }
 

@@ -21,7 +21,9 @@ public final class AdoptionRules {
     boolean newEpoch = false;
     for (Member member : before.members()) {
       if (member.node().equals(from) && member.pool().equals(pool)) {
-        next = next.withMember(member.replica(), it -> on(it, to).withLeaving(it.leaving() || occupied));
+        next =
+            next.withMember(
+                member.replica(), it -> on(it, to).withLeaving(it.leaving() || occupied));
         newEpoch |= member.inSync();
       }
     }

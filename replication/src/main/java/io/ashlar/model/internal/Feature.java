@@ -110,7 +110,9 @@ public enum Feature {
   /** Nodes probe the quality of their links, and the controller acts on their reports. */
   LINK_REPORTS(5),
   /** A node's record lists its disks, and another node can adopt them. */
-  DISK_ADOPTION(5);
+  DISK_ADOPTION(5),
+  /** Heartbeat replies carry the disks that a Node's annotation declares. */
+  DECLARED_DISKS(5);
 
   private final int level;
 

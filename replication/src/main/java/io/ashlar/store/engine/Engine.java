@@ -317,7 +317,10 @@ public final class Engine {
     @Override
     public long[] appliedMarks() {
       return new long[] {
-        foreground.writer().mark(), gcStream.writer().mark(), indexLog.writer().mark(), foreground.appliedLsn()
+        foreground.writer().mark(),
+        gcStream.writer().mark(),
+        indexLog.writer().mark(),
+        foreground.appliedLsn()
       };
     }
 

@@ -47,7 +47,15 @@ final class AdoptionTest {
     // For the two spare nodes, this only keeps the script from waiting for a pool.
     cluster =
         DevCluster.up(
-            TOP, work.resolve("c"), 2, "--disks", "2", "--disk-size", "1G", "--compute-only", "node3,node4");
+            TOP,
+            work.resolve("c"),
+            2,
+            "--disks",
+            "2",
+            "--disk-size",
+            "1G",
+            "--compute-only",
+            "node3,node4");
     pair = CsiVolume.create(cluster, "pair", 1L << 30, 1, CsiVolume.BLOCK);
     single = CsiVolume.createOn(cluster, "single", 64L << 20, "node1");
     use(pair, "node2");
@@ -100,10 +108,10 @@ final class AdoptionTest {
 
   private void theOldNodeStopsAndKeepsItsDisks() throws Exception {
     cluster.act("start", "node1");
-    Eventually.await(() -> log("node1").contains("cannot start: node node3 has adopted this node's disks"));
+    Eventually.await(
+        () -> log("node1").contains("cannot start: node node3 has adopted this node's disks"));
     cluster.act("poweroff", "node1");
-    assertThat(inspect("disk") + inspect("disk2"))
-        .contains(single.id(), pair.id());
+    assertThat(inspect("disk") + inspect("disk2")).contains(single.id(), pair.id());
     io(single, "node3", "read -P 2 0 4M");
   }
 
@@ -113,8 +121,7 @@ final class AdoptionTest {
 
   /** Each daemon dies once it has taken its first step. */
   private void adoptAmidKills() throws Exception {
-    Future<String> command =
-        ForkJoinPool.commonPool().submit(() -> adopt("node3", "node4"));
+    Future<String> command = ForkJoinPool.commonPool().submit(() -> adopt("node3", "node4"));
     Eventually.await(() -> log("node4").contains("event=disks_adopted"));
     cluster.act("kill", "node4");
     cluster.act("kill", "controller");
@@ -133,8 +140,9 @@ final class AdoptionTest {
             .results()
             .mapToLong(it -> Long.parseLong(it.group(1)))
             .sum();
-    System.out.printf("%s resynced %d bytes for %d MiB written%n", to, total - countedBytes, MISSED_MIB);
-    assertThat(total - countedBytes).isBetween((long) MISSED_MIB << 20, 2L * MISSED_MIB << 20);
+    System.out.printf(
+        "%s resynced %d bytes for %d MiB written%n", to, total - countedBytes, MISSED_MIB);
+    assertThat(total - countedBytes).isBetween((long) MISSED_MIB << 20, (2L * MISSED_MIB) << 20);
     countedBytes = total;
   }
 
@@ -146,7 +154,16 @@ final class AdoptionTest {
   private void io(CsiVolume volume, String node, String command) throws Exception {
     var _ =
         Commands.run(
-            120, List.of("qemu-io", "-f", "raw", "-c", command, "-c", "flush", cluster.nbd(node, volume.id())));
+            120,
+            List.of(
+                "qemu-io",
+                "-f",
+                "raw",
+                "-c",
+                command,
+                "-c",
+                "flush",
+                cluster.nbd(node, volume.id())));
   }
 
   private void awaitStatus(String text) throws Exception {
@@ -167,7 +184,12 @@ final class AdoptionTest {
     Eventually.await(
         () -> {
           response[0] =
-              api("/nodes/" + from + "/adoption", "-H", "Content-Type: application/json", "-d", "{\"node\": \"" + to + "\"}");
+              api(
+                  "/nodes/" + from + "/adoption",
+                  "-H",
+                  "Content-Type: application/json",
+                  "-d",
+                  "{\"node\": \"" + to + "\"}");
           return !response[0].contains("is still adopting");
         });
     return response[0];
@@ -177,7 +199,9 @@ final class AdoptionTest {
   private String api(String path, String... options) throws InterruptedException {
     Thread.sleep(500);
     List<String> command =
-        new ArrayList<>(List.of("curl", "-sS", "--noproxy", "*", "--unix-socket", cluster.apiSocket().toString()));
+        new ArrayList<>(
+            List.of(
+                "curl", "-sS", "--noproxy", "*", "--unix-socket", cluster.apiSocket().toString()));
     command.addAll(List.of(options));
     command.add("http://localhost/api/v1" + path);
     try {

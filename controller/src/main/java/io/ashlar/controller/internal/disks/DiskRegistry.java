@@ -59,7 +59,8 @@ public final class DiskRegistry {
       node.disks().ifPresent(it -> index.byNode.put(node.id(), it));
       RecordedDisks.of(node)
           .disks()
-          .forEach(it -> index.byDisk.computeIfAbsent(it.id(), _ -> new ArrayList<>()).add(node.id()));
+          .forEach(
+              it -> index.byDisk.computeIfAbsent(it.id(), _ -> new ArrayList<>()).add(node.id()));
     }
     return index;
   }
@@ -78,13 +79,15 @@ public final class DiskRegistry {
   }
 
   /**
-   * Whether the volume would lose writes if this pool were adopted from a late copy: one taken after
-   * the node's last report, which therefore passes for the original. From the cache.
+   * Whether the volume would lose writes if this pool were adopted from a late copy: one taken
+   * after the node's last report, which therefore passes for the original. From the cache.
    */
   public boolean dependsOnOriginals(Membership volume, NodeId node, String pool) {
     return !of(node).stopped()
         && !volume.inSync().isEmpty()
-        && volume.members().stream().filter(Member::inSync).allMatch(it -> it.node().equals(node) && it.pool().equals(pool));
+        && volume.members().stream()
+            .filter(Member::inSync)
+            .allMatch(it -> it.node().equals(node) && it.pool().equals(pool));
   }
 
   /** The nodes whose records list the disk; two during an adoption. From the cache. */
@@ -119,7 +122,10 @@ public final class DiskRegistry {
         .filter(owner -> !of(owner).claimants().contains(node.value()))
         .filter(
             owner ->
-                of(owner).disk(disk).filter(it -> it.formerNodes().contains(node.value())).isPresent())
+                of(owner)
+                    .disk(disk)
+                    .filter(it -> it.formerNodes().contains(node.value()))
+                    .isPresent())
         .findFirst();
   }
 
@@ -139,7 +145,9 @@ public final class DiskRegistry {
     return records.get(node.value());
   }
 
-  /** The nodes that may hold replicas which the records still place elsewhere. A consistent read. */
+  /**
+   * The nodes that may hold replicas which the records still place elsewhere. A consistent read.
+   */
   public Set<String> readClaimants() {
     return records.list().stream()
         .flatMap(it -> RecordedDisks.of(it.value()).claimants().stream())

@@ -62,10 +62,14 @@ public record Offer(
   private static Stream<Offer> of(NodeDirectory nodes, NodeId to, NodeDiskReport report) {
     DiskRegistry registry = nodes.disks();
     List<Long> own =
-        report.getDisksList().stream().filter(PoolDisk::hasDurableLsn).map(PoolDisk::getId).toList();
+        report.getDisksList().stream()
+            .filter(PoolDisk::hasDurableLsn)
+            .map(PoolDisk::getId)
+            .toList();
     List<Long> visible = Stream.concat(own.stream(), report.getForeignList().stream()).toList();
     List<Offer> offers = new ArrayList<>();
-    for (NodeId from : visible.stream().flatMap(it -> registry.owners(it).stream()).distinct().toList()) {
+    for (NodeId from :
+        visible.stream().flatMap(it -> registry.owners(it).stream()).distinct().toList()) {
       RecordedDisks recorded = registry.of(from);
       for (String pool : nodes.isReachable(from) ? List.<String>of() : recorded.pools()) {
         List<Long> ids = recorded.in(pool).stream().map(RecordedDisks.Disk::id).toList();

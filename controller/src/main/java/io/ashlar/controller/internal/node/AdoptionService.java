@@ -49,15 +49,15 @@ public record AdoptionService(Cluster cluster) {
     if (disks.isEmpty()) {
       throw new RefusedException(
           Kind.NOT_FOUND,
-          "there is no node '%s'. A node is forgotten once no volume needs it, and its disks can then"
-              + " be reused with 'ashlar disk add --erase'",
+          "there is no node '%s'. A node is forgotten once no volume needs it, and its disks can"
+              + " then be reused with 'ashlar disk add --erase'",
           from);
     }
     if (refusals.isEmpty()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
-          "node %s has reported no disks since feature level %d, so none can be told from an outdated"
-              + " copy. Start the new machine under the old node's name instead",
+          "node %s has reported no disks since feature level %d, so none can be told from an"
+              + " outdated copy. Start the new machine under the old node's name instead",
           from,
           Feature.DISK_ADOPTION.level());
     }
@@ -137,7 +137,8 @@ public record AdoptionService(Cluster cluster) {
             .setOwnerAddress(reused ? "" : from.replicationAddress())
             .setDryRun(dryRun);
     for (RecordedDisks.Disk disk : disks.in(pool)) {
-      request.addDisks(PoolDisk.newBuilder().setId(disk.id()).setPool(pool).setDurableLsn(disk.lsn()));
+      request.addDisks(
+          PoolDisk.newBuilder().setId(disk.id()).setPool(pool).setDurableLsn(disk.lsn()));
     }
     try {
       return cluster.agents().adopt(to, request.build());

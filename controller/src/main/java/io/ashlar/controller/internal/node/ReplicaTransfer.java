@@ -47,7 +47,8 @@ record ReplicaTransfer(Cluster cluster, Events events, NodeId from, NodeId to, S
 
   private boolean isPending(VolumeRecord record) {
     return record.usedBy(from)
-        || record.replicas().stream().anyMatch(it -> it.node().equals(from) && it.pool().equals(pool));
+        || record.replicas().stream()
+            .anyMatch(it -> it.node().equals(from) && it.pool().equals(pool));
   }
 
   private void move(Versioned<VolumeRecord> volume) {
@@ -90,7 +91,9 @@ record ReplicaTransfer(Cluster cluster, Events events, NodeId from, NodeId to, S
         cluster.graves().list().stream().filter(it -> it.value().node().equals(from)).toList();
     // An adopter that stays down must not keep the adoption open, or no node could adopt from it.
     Set<Long> arrived =
-        all || graves.isEmpty() || !cluster.nodes().isReachable(to) ? Set.of() : incarnationsOnAdopter();
+        all || graves.isEmpty() || !cluster.nodes().isReachable(to)
+            ? Set.of()
+            : incarnationsOnAdopter();
     for (Versioned<Grave> each : graves) {
       Grave grave = each.value();
       if (all || arrived.contains(grave.incarnation())) {

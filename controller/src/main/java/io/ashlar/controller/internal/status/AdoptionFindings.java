@@ -16,13 +16,19 @@ import java.util.function.Function;
 final class AdoptionFindings {
   private AdoptionFindings() {}
 
-  static List<Finding> of(NodeDirectory nodes, List<VolumeRecord> volumes, Function<VolumeRecord, String> name) {
+  static List<Finding> of(
+      NodeDirectory nodes, List<VolumeRecord> volumes, Function<VolumeRecord, String> name) {
     Map<NodeId, RecordedDisks.Adoption> running = nodes.disks().adoptions();
     List<Finding> all = new ArrayList<>();
     running.forEach((from, adoption) -> all.add(inProgress(nodes, from, adoption)));
     Offer.all(nodes).stream()
         .filter(it -> !running.containsKey(it.from()))
-        .forEach(it -> all.add(it.isViable() ? adoptable(it, exposed(nodes, it, volumes, name)) : notAdoptable(it)));
+        .forEach(
+            it ->
+                all.add(
+                    it.isViable()
+                        ? adoptable(it, exposed(nodes, it, volumes, name))
+                        : notAdoptable(it)));
     return all;
   }
 
@@ -30,7 +36,8 @@ final class AdoptionFindings {
     return "the disks%s of node %s".formatted(DiskClass.qualifier(pool), from);
   }
 
-  private static Finding inProgress(NodeDirectory nodes, NodeId from, RecordedDisks.Adoption adoption) {
+  private static Finding inProgress(
+      NodeDirectory nodes, NodeId from, RecordedDisks.Adoption adoption) {
     String problem =
         nodes
             .disks()
@@ -43,7 +50,9 @@ final class AdoptionFindings {
         FindingCode.ADOPTION_IN_PROGRESS,
         "Node %s is adopting %s%s."
             .formatted(
-                adoption.node(), disks(from, adoption.pool()), problem.isEmpty() ? "" : ": " + problem),
+                adoption.node(),
+                disks(from, adoption.pool()),
+                problem.isEmpty() ? "" : ": " + problem),
         adoption.opened()
             ? "The volumes' records are following. Those that are unverified or unreadable have"
                 + " their own findings."
@@ -56,7 +65,10 @@ final class AdoptionFindings {
   }
 
   private static List<Finding.Subject> exposed(
-      NodeDirectory nodes, Offer offer, List<VolumeRecord> volumes, Function<VolumeRecord, String> name) {
+      NodeDirectory nodes,
+      Offer offer,
+      List<VolumeRecord> volumes,
+      Function<VolumeRecord, String> name) {
     return volumes.stream()
         .filter(VolumeRecord::exists)
         .filter(it -> nodes.disks().dependsOnOriginals(it.membership(), offer.from(), offer.pool()))
@@ -68,12 +80,14 @@ final class AdoptionFindings {
     String caution =
         exposed.isEmpty()
             ? ""
-            : "Use the original disks: the node reported no shutdown, so a copy from its last moments"
-                + " would pass the check, and these volumes have no other in-sync replica. ";
+            : "Use the original disks: the node reported no shutdown, so a copy from its last"
+                + " moments would pass the check, and these volumes have no other in-sync"
+                + " replica. ";
     return new Finding(
         Severity.WARNING,
         FindingCode.DISKS_ADOPTABLE,
-        "Node %s has %s, which is unreachable.".formatted(offer.to(), disks(offer.from(), offer.pool())),
+        "Node %s has %s, which is unreachable."
+            .formatted(offer.to(), disks(offer.from(), offer.pool())),
         caution + "If the old machine is off and stays off, delete its Node object, or:",
         adopt(offer).command(),
         exposed,
@@ -92,7 +106,8 @@ final class AdoptionFindings {
     return new Finding(
         Severity.WARNING,
         FindingCode.DISKS_NOT_ADOPTABLE,
-        "Node %s cannot adopt %s: %s.".formatted(offer.to(), disks(offer.from(), offer.pool()), reason),
+        "Node %s cannot adopt %s: %s."
+            .formatted(offer.to(), disks(offer.from(), offer.pool()), reason),
         "Nothing was changed. Attach all the original disks to a node that has none of their class."
             + " The command checks them again, and also searches devices outside the filter.",
         adopt(offer).command());

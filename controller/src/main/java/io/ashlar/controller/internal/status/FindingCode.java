@@ -83,6 +83,11 @@ public enum FindingCode {
       "A mount lost its device or turned read-only.",
       "Restart the pod, or mount the volume again.",
       "troubleshooting.md#a-mount-is-dead"),
+  DECLARED_DISK_NOT_ADDED(
+      "A device in a Node's annotation `ashlar.io/disks` is missing, in use or not blank, or the"
+          + " annotation is invalid.",
+      "Correct the annotation, or attach the device.",
+      "nodes-and-disks.md#declare-the-disks-of-one-node"),
   DISK_CLASS_BLOCKED(
       "Too few eligible nodes have space in a volume's new disk class.",
       "Add a disk of that class, uncordon a node, or set the class back.",

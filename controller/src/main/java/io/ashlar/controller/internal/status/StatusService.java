@@ -233,6 +233,7 @@ public final class StatusService {
     RecoveredSnapshotFindings.of(records, name, samples.values()).ifPresent(all::add);
     Set<NodeId> expected = Offer.expected(cluster.nodes());
     Predicate<NodeId> explained = lockedOut.or(expected::contains);
+    all.addAll(DeclaredDiskFindings.of(cluster.nodes()));
     all.addAll(AdoptionFindings.of(cluster.nodes(), records, name));
     nodes.stream()
         .filter(node -> !explained.test(node.id()))

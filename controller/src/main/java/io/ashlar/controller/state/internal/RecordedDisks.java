@@ -100,7 +100,12 @@ public record RecordedDisks(
 
   public RecordedDisks opened() {
     return new RecordedDisks(
-        instance, sequence, stopped, disks, claimants, adoption.map(it -> new Adoption(it.node, it.pool, true)));
+        instance,
+        sequence,
+        stopped,
+        disks,
+        claimants,
+        adoption.map(it -> new Adoption(it.node, it.pool, true)));
   }
 
   public RecordedDisks abandoned() {
@@ -127,7 +132,8 @@ public record RecordedDisks(
           Stream.concat(
                   disk.formerNodes.stream(),
                   ofFormer.disk(disk.id).stream()
-                      .flatMap(it -> Stream.concat(it.formerNodes.stream(), Stream.of(former.value()))))
+                      .flatMap(
+                          it -> Stream.concat(it.formerNodes.stream(), Stream.of(former.value()))))
               .filter(it -> !it.equals(self.value()))
               .distinct()
               .toList();

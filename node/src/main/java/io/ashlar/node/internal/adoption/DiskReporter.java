@@ -10,6 +10,7 @@ import io.ashlar.node.pool.NodeDisks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -31,6 +32,7 @@ public final class DiskReporter implements HeartbeatListener {
   private final Map<String, List<PoolDisk>> pools = new TreeMap<>();
   private final NodeDiskReport.Builder report = NodeDiskReport.newBuilder();
   private boolean complete;
+  private volatile Optional<String> declared = Optional.empty();
 
   /**
    * @param superseded receives the node that has adopted this node's disks
@@ -81,6 +83,18 @@ public final class DiskReporter implements HeartbeatListener {
     }
   }
 
+  /** The Node's disk annotation; empty until a controller has sent it. */
+  public Optional<String> declared() {
+    return declared;
+  }
+
+  synchronized void declarationProblem(String reason) {
+    if (!reason.isEmpty() && !reason.equals(report.getDeclarationProblem())) {
+      LOG.warn("event=declared_disks_not_added reason=\"{}\"", reason);
+    }
+    report.setDeclarationProblem(reason);
+  }
+
   synchronized void problem(long disk, String reason) {
     if (!reason.isEmpty() && !reason.equals(report.getProblem())) {
       LOG.warn("event=disks_not_adopted reason=\"{}\"", reason);
@@ -94,6 +108,9 @@ public final class DiskReporter implements HeartbeatListener {
       request.setDisks(report.build());
     }
     return reply -> {
+      if (reply.hasDeclaredDisks()) {
+        declared = Optional.of(reply.getDeclaredDisks());
+      }
       if (!reply.getSupersededBy().isEmpty()) {
         superseded.accept(reply.getSupersededBy());
       }

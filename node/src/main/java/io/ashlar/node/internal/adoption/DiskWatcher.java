@@ -2,11 +2,13 @@ package io.ashlar.node.internal.adoption;
 
 import io.ashlar.guard.RareLog;
 import io.ashlar.node.pool.DiskChanges;
+import io.ashlar.node.pool.internal.DeclaredDisks;
 import io.ashlar.node.pool.internal.DiskRouter;
 import io.ashlar.store.DiskIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
@@ -15,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
-/** Looks for other nodes' disks at the configured paths, on its own thread. Reads only labels. */
+/** Adds the declared disks, and reads labels to find other nodes' disks. Has its own thread. */
 public final class DiskWatcher implements AutoCloseable {
   private static final RareLog RARE = new RareLog(LoggerFactory.getLogger(DiskWatcher.class));
   private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -23,6 +25,9 @@ public final class DiskWatcher implements AutoCloseable {
   /** A node that has disks seldom adopts more, and should not keep other devices awake. */
   private static final int INTERVALS_WITH_DISKS = 30;
 
+  private static final int INTERVALS_UNTIL_RETRY = 15;
+
+  private final DeclaredDisks declared;
   private final Handover handover;
   private final DiskRouter disks;
   private final DiskReporter reporter;
@@ -30,26 +35,32 @@ public final class DiskWatcher implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("disk-watcher").daemon().factory());
   private long intervals;
+  private Optional<String> attempted = Optional.empty();
+  private boolean applied;
 
-  public DiskWatcher(Handover handover, DiskRouter disks, DiskReporter reporter) {
+  public DiskWatcher(
+      DeclaredDisks declared, Handover handover, DiskRouter disks, DiskReporter reporter) {
+    this.declared = declared;
     this.handover = handover;
     this.disks = disks;
     this.reporter = reporter;
   }
 
   public void start() {
-    var _ = thread.scheduleWithFixedDelay(this::look, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    var _ =
+        thread.scheduleWithFixedDelay(this::look, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void look() {
     try {
+      boolean changed = applyDeclaration();
       Set<Path> own =
           disks.list().stream()
               .map(DiskRouter.Listed::disk)
               .filter(it -> it.state() != DiskChanges.State.LEFT_OUT)
               .map(DiskChanges.View::path)
               .collect(Collectors.toSet());
-      if (own.isEmpty() || intervals++ % INTERVALS_WITH_DISKS == 0) {
+      if (intervals++ % INTERVALS_WITH_DISKS == 0 || own.isEmpty() || changed) {
         reporter.foreign(
             handover.settings().labelled(handover.declared().get(), own).values().stream()
                 .filter(it -> it.cluster().equals(handover.cluster()))
@@ -62,6 +73,20 @@ public final class DiskWatcher implements AutoCloseable {
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Returns whether the annotation has changed. */
+  private boolean applyDeclaration() throws InterruptedException {
+    Optional<String> annotation = reporter.declared();
+    boolean changed = !annotation.equals(attempted);
+    if (annotation.isPresent()
+        && (changed || (!applied && intervals % INTERVALS_UNTIL_RETRY == 0))) {
+      String problem = declared.apply(annotation.get());
+      attempted = annotation;
+      applied = problem.isEmpty();
+      reporter.declarationProblem(problem);
+    }
+    return changed;
   }
 
   @Override

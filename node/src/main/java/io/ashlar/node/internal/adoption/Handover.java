@@ -172,7 +172,8 @@ public record Handover(
       List<Path> paths = pathsOf(id, near).isEmpty() ? pathsOf(id, far) : pathsOf(id, near);
       if (paths.size() > 1) {
         throw refusal(
-            "%s all have the id of disk %016x: detach the copies, and keep the original", paths, id);
+            "%s all have the id of disk %016x: detach the copies, and keep the original",
+            paths, id);
       }
       paths.forEach(it -> found.put(id, it));
       if (paths.isEmpty()) {
@@ -211,8 +212,8 @@ public record Handover(
     long lsn = wanted.lsns.get(disk.id());
     if (disk.lsn() < lsn) {
       throw refusal(
-          "%s is an outdated copy of disk %016x: its log ends at %d, but node %s had synced it up to"
-              + " %d. Attach the original",
+          "%s is an outdated copy of disk %016x: its log ends at %d, but node %s had synced it up"
+              + " to %d. Attach the original",
           disk.path(), disk.id(), disk.lsn(), wanted.labels.getFirst(), lsn);
     }
   }

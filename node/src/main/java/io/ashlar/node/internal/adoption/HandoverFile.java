@@ -48,7 +48,9 @@ record HandoverFile(List<String> labels, List<Entry> disks) {
       Invariants.require(fields.length == 3, "unexpected line '%s'", line);
       disks.add(
           new Entry(
-              Long.parseUnsignedLong(fields[0], 16), Long.parseLong(fields[1]), Path.of(fields[2])));
+              Long.parseUnsignedLong(fields[0], 16),
+              Long.parseLong(fields[1]),
+              Path.of(fields[2])));
     }
     return new HandoverFile(labels, disks);
   }

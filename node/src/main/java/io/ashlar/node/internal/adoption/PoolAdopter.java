@@ -118,7 +118,8 @@ public final class PoolAdopter {
    * @throws IllegalArgumentException unless the request names the disks of exactly one pool
    */
   static Handover.Wanted wanted(AdoptRequest request) {
-    List<String> pools = request.getDisksList().stream().map(it -> it.getPool()).distinct().toList();
+    List<String> pools =
+        request.getDisksList().stream().map(it -> it.getPool()).distinct().toList();
     Invariants.require(
         pools.size() == 1
             && request.getLabelsCount() > 0

@@ -67,7 +67,10 @@ final class PoolAdopterTest {
         .forEach(
             (id, lsn) ->
                 request.addDisks(
-                    PoolDisk.newBuilder().setId(id).setPool("default").setDurableLsn(lsn.orElseThrow())));
+                    PoolDisk.newBuilder()
+                        .setId(id)
+                        .setPool("default")
+                        .setDurableLsn(lsn.orElseThrow())));
     stop();
   }
 
@@ -145,7 +148,9 @@ final class PoolAdopterTest {
     assertThat(labels()).containsOnly("old");
   }
 
-  /** A directory in a file's way stops the handover there; before the orders, a disk is unchanged. */
+  /**
+   * A directory in a file's way stops the handover there; before the orders, a disk is unchanged.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"disk-orders.new", "disks.new", "adopted-default.new"})
   void theNextStartFinishesAnInterruptedHandover(String obstacle) throws Exception {
@@ -185,7 +190,8 @@ final class PoolAdopterTest {
       byte[] bytes = file.encode();
       assertThat(HandoverFile.decode(bytes)).isEqualTo(file);
       bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
-      assertThatThrownBy(() -> HandoverFile.decode(bytes)).isInstanceOf(IllegalArgumentException.class);
+      assertThatThrownBy(() -> HandoverFile.decode(bytes))
+          .isInstanceOf(IllegalArgumentException.class);
     }
   }
 
@@ -200,7 +206,9 @@ final class PoolAdopterTest {
 
   private void requireBothReplicas() {
     assertThat(labels()).containsExactly("new", "new");
-    assertThat(onLoop(() -> pool.pool().replicas().stream().map(it -> it.meta().incomplete()).toList()))
+    assertThat(
+            onLoop(
+                () -> pool.pool().replicas().stream().map(it -> it.meta().incomplete()).toList()))
         .containsExactly(Optional.empty(), Optional.empty());
   }
 
@@ -252,7 +260,8 @@ final class PoolAdopterTest {
 
   private void create(String volume) {
     CompletableFuture<ReplicaStore.Result> done = new CompletableFuture<>();
-    ReplicaMeta meta = ReplicaMeta.created(new VolumeId(volume), 1, 1, 1 << 20, new View(1, List.of(1L), 1, 1));
+    ReplicaMeta meta =
+        ReplicaMeta.created(new VolumeId(volume), 1, 1, 1 << 20, new View(1, List.of(1L), 1, 1));
     loop.execute(() -> pool.pool().create(meta, done::complete));
     assertThat(done.join()).isEqualTo(ReplicaStore.Result.OK);
   }
@@ -280,7 +289,10 @@ final class PoolAdopterTest {
 
   private void copy(Path disk, String name) throws Exception {
     Files.createDirectories(folder.resolve(name).getParent());
-    Process cp = new ProcessBuilder("cp", "--sparse=always", disk.toString(), folder.resolve(name).toString()).start();
+    Process cp =
+        new ProcessBuilder(
+                "cp", "--sparse=always", disk.toString(), folder.resolve(name).toString())
+            .start();
     assertThat(cp.waitFor()).isZero();
   }
 }

@@ -57,7 +57,8 @@ public final class NodesResource implements Resource {
         new Route(HandlerType.GET, "/nodes/{node}", "the node was not read", this::get),
         new Route(HandlerType.PATCH, "/nodes/{node}", "the node was not changed", this::change),
         new Route(HandlerType.DELETE, "/nodes/{node}", "the node was not deleted", this::delete),
-        new Route(HandlerType.POST, "/nodes/{node}/adoption", "the disks were not adopted", this::adopt),
+        new Route(
+            HandlerType.POST, "/nodes/{node}/adoption", "the disks were not adopted", this::adopt),
         new Route(HandlerType.POST, "/nodes/{node}/token", "no token was made", this::token));
   }
 
@@ -92,7 +93,8 @@ public final class NodesResource implements Resource {
         exchange,
         200,
         Json.TYPE,
-        new AdoptionService(cluster).adopt(new NodeId(exchange.pathParam("node")), new NodeId(adopter)));
+        new AdoptionService(cluster)
+            .adopt(new NodeId(exchange.pathParam("node")), new NodeId(adopter)));
   }
 
   /** The credentials with which a daemon joins as this node. */

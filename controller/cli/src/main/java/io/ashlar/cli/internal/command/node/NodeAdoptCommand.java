@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Has another node take over the disks of a node that is off.",
-      "Attach all disks of a pool to a node that has none of their class. Their replicas resync only"
-          + " what they have missed, and the old node is removed from the cluster."
+      "Attach all disks of a pool to a node that has none of their class. Their replicas resync"
+          + " only what they have missed, and the old node is removed from the cluster."
     })
 final class NodeAdoptCommand extends Verb {
   @Parameters(paramLabel = "OLD", description = "The node that had the disks.")
