@@ -5,6 +5,7 @@ import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A source is written and resyncs beneath its linked clones, of which one may be in use. They stay
@@ -73,7 +74,7 @@ final class FamilyChurn {
     Liveness.fill(source, rng.nextInt(EXTENTS + 1), 1);
     Snapshot snapshot = source.snapshot(Integer.MAX_VALUE);
     // A clone gets no replica beside one that was evicted meanwhile.
-    cluster.await("a source's resync", 120, () -> isInSyncEverywhere(source));
+    cluster.await("a source's resync", 120, () -> isInSyncEverywhere(source) && Stream.concat(peers.stream(), Stream.of(target)).allMatch(it -> source.store(it).meta().incomplete().isEmpty()));
     LiveVolume clone = source.linkedClone(snapshot);
     clones.add(clone);
     if (rng.oneIn(3)) {
