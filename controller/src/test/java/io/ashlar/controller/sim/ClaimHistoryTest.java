@@ -3,6 +3,7 @@ package io.ashlar.controller.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.controller.backup.Targets;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
@@ -265,6 +266,19 @@ final class ClaimHistoryTest {
   }
 
   @Test
+  void aScheduleThatNamesADeletedVolumeCanStillBeChanged() {
+    VolumeId volume = claim("db");
+    String name = site.record(volume).spec().name();
+    schedule("@daily", name, false, 0, "1h");
+    purge(volume);
+
+    schedule("@hourly", name, false, 0, "1h");
+    assertThat(new Schedules(site.backups()).get("regular").value().spec().cron()).isEqualTo("@hourly");
+    assertThatThrownBy(() -> schedule("@hourly", "mistyped", false, 0, "1h"))
+        .hasMessageContaining("no such volume: [mistyped]");
+  }
+
+  @Test
   void anotherClusterDoesNotRestoreWhatARewindDiscarded() {
     VolumeId volume = claim("db");
     long good = writeAndBackUp(volume);
@@ -365,6 +379,24 @@ final class ClaimHistoryTest {
 
     assertThat(other.content(standby).token()).isEqualTo(token);
     assertThat(other.reports("StandbyStuck", standby)).isTrue();
+  }
+
+  @Test
+  void aDeletedTargetLeavesNoNotesInMemory() {
+    VolumeId volume = claim("db");
+    var _ = writeAndBackUp(volume);
+    String snapshot = site.snapshot(volume);
+    var _ = writeAndBackUp(volume);
+    site.stopPod(volume);
+    original.lost = true;
+    site.call(() -> site.client().rewind(volume, snapshot));
+    assertThat(site.awaitRewind(volume)).isEmpty();
+    settle();
+    site.call(() -> new Targets(site.backups()).delete(ModelSite.TARGET));
+    purge(volume);
+
+    assertThat(LeakSearch.in(site.world, site.world.controllers.any()))
+        .doesNotContain("TargetSync.offeredNotes");
   }
 
   @Test
