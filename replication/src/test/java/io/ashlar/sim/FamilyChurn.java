@@ -74,7 +74,13 @@ final class FamilyChurn {
     Liveness.fill(source, rng.nextInt(EXTENTS + 1), 1);
     Snapshot snapshot = source.snapshot(Integer.MAX_VALUE);
     // A clone gets no replica beside one that was evicted meanwhile.
-    cluster.await("a source's resync", 120, () -> isInSyncEverywhere(source) && Stream.concat(peers.stream(), Stream.of(target)).allMatch(it -> source.store(it).meta().incomplete().isEmpty()));
+    cluster.await(
+        "a source's resync",
+        120,
+        () ->
+            isInSyncEverywhere(source)
+                && Stream.concat(peers.stream(), Stream.of(target))
+                    .allMatch(it -> source.store(it).meta().incomplete().isEmpty()));
     LiveVolume clone = source.linkedClone(snapshot);
     clones.add(clone);
     if (rng.oneIn(3)) {

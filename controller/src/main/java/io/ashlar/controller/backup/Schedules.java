@@ -49,8 +49,10 @@ public record Schedules(BackupContext context) {
     if (!spec.target().isEmpty()) {
       new Targets(context).requireWritable(spec.target());
     }
-    // A volume that was deleted since it was named must not block other changes, such as a suspension.
-    List<String> named = records().get(name).map(it -> it.value().spec().volumes()).orElse(List.of());
+    // A volume that was deleted since it was named must not block other changes, such as a
+    // suspension.
+    List<String> named =
+        records().get(name).map(it -> it.value().spec().volumes()).orElse(List.of());
     List<String> unknown =
         unknown(spec, matching(spec)).stream().filter(it -> !named.contains(it)).toList();
     require(unknown.isEmpty(), "no such volume: %s", unknown);

@@ -109,20 +109,37 @@ final class CancellationTest {
     assertThat(ModelSite.snapshots(site.record(volume))).hasSize(1);
   }
 
-  @Test
-  void aRollbackIsNotMistakenForAnEarlierRewindToItsSnapshot() {
-    String good = site.snapshot(volume);
-    site.call(() -> site.client().rewind(volume, good));
-    assertThat(site.awaitRewind(volume)).isEmpty();
-    site.world.slow.add(World.Work.JOBS);
+  private void rollBack(String snapshot) {
     site.call(
         () ->
             site.services()
                 .rollbacks()
                 .rollBack(
                     volume.value(),
-                    site.services().snapshots().requireByIdOrName(good),
+                    site.services().snapshots().requireByIdOrName(snapshot),
                     OptionalLong.empty()));
+  }
+
+  @Test
+  void aRollbackThatAPodHasTakenOverIsNotOfferedForCancellation() {
+    site.movers.lacksKeys = true;
+    rollBack(site.snapshot(volume));
+    timeline.run(Duration.ofSeconds(20));
+    assertThat(await(Operation.Kind.ROLLBACK).status().cancellable()).isTrue();
+    var _ = site.get(() -> site.client().publish(volume, site.world.nodes.firstKey()));
+    timeline.run(Duration.ofSeconds(2));
+    Operation attached = await(Operation.Kind.ROLLBACK);
+    assertThat(attached.status().cancellable()).isFalse();
+    assertThatThrownBy(() -> cancel(attached, false)).hasMessageContaining("Stop its pods");
+  }
+
+  @Test
+  void aRollbackIsNotMistakenForAnEarlierRewindToItsSnapshot() {
+    String good = site.snapshot(volume);
+    site.call(() -> site.client().rewind(volume, good));
+    assertThat(site.awaitRewind(volume)).isEmpty();
+    site.world.slow.add(World.Work.JOBS);
+    rollBack(good);
     timeline.run(Duration.ofSeconds(2));
     assertThat(site.operations().all(OperationService.Visibility.ALL).filter(Operation::isRunning))
         .extracting(Operation::kind)

@@ -3,11 +3,11 @@ package io.ashlar.controller.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.history.Forks;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
@@ -273,7 +273,8 @@ final class ClaimHistoryTest {
     purge(volume);
 
     schedule("@hourly", name, false, 0, "1h");
-    assertThat(new Schedules(site.backups()).get("regular").value().spec().cron()).isEqualTo("@hourly");
+    assertThat(new Schedules(site.backups()).get("regular").value().spec().cron())
+        .isEqualTo("@hourly");
     assertThatThrownBy(() -> schedule("@hourly", "mistyped", false, 0, "1h"))
         .hasMessageContaining("no such volume: [mistyped]");
   }

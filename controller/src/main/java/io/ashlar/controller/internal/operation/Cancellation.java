@@ -4,6 +4,7 @@ import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.rewind.RollbackTransitions;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.space.GoodReplicas;
 import io.ashlar.controller.internal.volume.VolumeLookup;
@@ -105,6 +106,9 @@ record Cancellation(
     Optional<String> undo = operation.undo().map(it -> "undo it with 'ashlar " + it + "'");
     if (!operation.isRunning()) {
       return undo;
+    }
+    if (operation.rollsBack() && RollbackTransitions.isAttached(volume())) {
+      return Optional.of("the volume is in use. Stop its pods and wait until it is detached");
     }
     if (operation.rollsBack()) {
       return Optional.of(

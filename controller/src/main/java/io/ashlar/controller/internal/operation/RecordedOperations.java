@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.operation.Operation.Kind;
 import io.ashlar.controller.internal.operation.Operation.Status;
 import io.ashlar.controller.internal.operation.Operation.Subject;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.rewind.RollbackTransitions;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.Operations;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -242,7 +243,7 @@ record RecordedOperations(
             .flatMap(it -> RollbackJob.blockingReason(it).stream())
             .findFirst()
             .orElse(""),
-        cancellable);
+        cancellable && volumes.stream().noneMatch(RollbackTransitions::isAttached));
   }
 
   private Optional<Operation> rollback(VolumeRecord volume) {

@@ -30,6 +30,7 @@ record BackupRemedies(Catalog catalog, List<VolumeRecord> volumes) {
         catalog
             .ofVolume(backup.volumeId(), backup.target())
             .filter(it -> it.createdMillis() > backup.createdMillis() || isRetryOf(it, backup))
+            .filter(it -> !isRetryOf(backup, it)) // the clock may have been set back
             .toList();
     Optional<VolumeRecord> volume =
         volumes.stream()
@@ -41,9 +42,7 @@ record BackupRemedies(Catalog catalog, List<VolumeRecord> volumes) {
           Action.Verb.BACKUP_CREATE.with(
               retryName(backup), "--volume", backup.volumeId(), "--target", backup.target()));
     }
-    if (volume.isPresent()
-        && newer.stream().noneMatch(BackupRecord::good)
-        && newer.stream().anyMatch(BackupRecord::unfinished)) {
+    if (volume.isPresent() && newer.stream().noneMatch(BackupRecord::good)) {
       return List.of();
     }
     Action delete = Action.Verb.BACKUP_DELETE.with(backup.id());
