@@ -126,8 +126,7 @@ final class HoldsTest {
     timeline.runUntilCalm();
     assertThat(site.reports("StandbyStuck", standby)).isFalse();
     site.delete(first);
-    BackupRecord newer = site.backUp(claim("db", Map.of()));
-    timeline.runUntilCalm();
+    BackupRecord newer = site.backUp(claim("db", Map.of("ashlar.io/restore-from", "none")));
     assertThat(site.reports("StandbyStuck", standby)).isTrue();
     site.call(() -> site.restores().promote(site.record(standby), Restores.Promotion.LATEST));
     site.await("a refusal", () -> RestoreChanges.hasFailed(site.record(standby)));
