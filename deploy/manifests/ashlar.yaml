@@ -2504,7 +2504,7 @@ spec:
   podInfoOnMount: false
   storageCapacity: false
   fsGroupPolicy: File
-  # Mounts with a label need the machine's SELinux configuration in the pod: the kubelet labels the files instead.
+  # Shared volumes ignore the kubelet's context option, so the container runtime relabels the files instead.
   seLinuxMount: false
   requiresRepublish: false
   volumeLifecycleModes: [Persistent]

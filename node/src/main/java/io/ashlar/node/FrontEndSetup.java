@@ -33,6 +33,7 @@ final class FrontEndSetup {
   private final Map<FrontEndKind, KernelSupport> probed = new ConcurrentHashMap<>();
   private volatile KernelSupport ublkRefusal;
   private FrontEndChoice logged;
+  private int probedLevel;
 
   FrontEndSetup(NodeConfig config, IntSupplier featureLevel) {
     this.config = config;
@@ -44,12 +45,13 @@ final class FrontEndSetup {
     UdevRules.HOST.install();
     FuseOptions fuse =
         FuseOptions.of(config.tag(), config.stateDir().resolve("fuse"), config.deviceDir());
+    Path nbdIdentities = config.stateDir().resolve("devices/nbd-indexes");
     return new FrontEndRouter(
         Map.of(
             FrontEndKind.UBLK,
             withDriver("ublk", new UblkDriver(loops, refusal -> ublkRefusal = refusal), loops),
             FrontEndKind.NBD,
-            withDriver("nbd", new NbdDriver(loops), loops),
+            withDriver("nbd", NbdDriver.recordingIn(nbdIdentities, loops), loops),
             FrontEndKind.FUSE,
             new FuseFrontend(fuse, holder),
             FrontEndKind.SOCKET,
@@ -77,9 +79,14 @@ final class FrontEndSetup {
 
   /** Blocks while a front-end is probed for the first time. */
   synchronized FrontEndChoice choice() {
+    int level = featureLevel.getAsInt();
+    if (level != probedLevel) {
+      probedLevel = level;
+      probed.remove(FrontEndKind.NBD);
+    }
     FrontEndChoice choice =
         HungTaskPanic.warn(
-            FrontEndChoice.select(config.frontEnd(), featureLevel.getAsInt(), this::support),
+            FrontEndChoice.select(config.frontEnd(), level, this::support),
             Path.of("/proc/sys/kernel"));
     if (!choice.equals(logged)) {
       logged = choice;
@@ -94,14 +101,14 @@ final class FrontEndSetup {
   private KernelSupport support(FrontEndKind kind) {
     return kind == FrontEndKind.UBLK && ublkRefusal != null
         ? ublkRefusal
-        : probed.computeIfAbsent(kind, FrontEndSetup::probe);
+        : probed.computeIfAbsent(kind, this::probe);
   }
 
-  private static KernelSupport probe(FrontEndKind kind) {
+  private KernelSupport probe(FrontEndKind kind) {
     KernelSupport support =
         switch (kind) {
           case UBLK -> UblkDriver.probe();
-          case NBD -> NbdDriver.probe();
+          case NBD -> NbdDriver.probe(probedLevel);
           case FUSE -> FuseFrontend.probe();
           case SOCKET -> KernelSupport.FULL;
         };

@@ -1,6 +1,7 @@
 package io.ashlar.sys;
 
 import com.sun.jna.Native;
+import io.ashlar.model.internal.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -30,6 +31,7 @@ public final class GenericNetlink {
   private static final int GET_FAMILY = 3;
   private static final int FAMILY_ID = 1;
   private static final int FAMILY_NAME = 2;
+  private static final int FAMILY_LAST_ATTRIBUTE = 5;
 
   /** The same number on every architecture. */
   private static final long CLOSE_RANGE = 436;
@@ -40,8 +42,10 @@ public final class GenericNetlink {
 
   private final String name;
   private final short id;
+  private final int lastAttribute;
 
-  private GenericNetlink(String name, short id) {
+  private GenericNetlink(String name, short id, int lastAttribute) {
+    this.lastAttribute = lastAttribute;
     this.name = name;
     this.id = id;
   }
@@ -53,14 +57,28 @@ public final class GenericNetlink {
    */
   public static GenericNetlink family(String name) throws IOException {
     byte[] response =
-        new GenericNetlink(name, CONTROL_FAMILY)
+        new GenericNetlink(name, CONTROL_FAMILY, 0)
             .exchange(
                 GET_FAMILY,
                 new NetlinkAttributes().string(FAMILY_NAME, name),
                 GenericNetlink::send);
+    int lastAttribute =
+        NetlinkAttributes.find(response, FAMILY_LAST_ATTRIBUTE).map(ByteBuffer::getInt).orElse(0);
     return NetlinkAttributes.find(response, FAMILY_ID)
-        .map(id -> new GenericNetlink(name, id.getShort()))
+        .map(id -> new GenericNetlink(name, id.getShort(), lastAttribute))
         .orElseThrow(() -> new IOException("netlink family " + name + " has no id"));
+  }
+
+  /** Whether this kernel's family has the attribute. It may silently ignore others. */
+  @Internal
+  public boolean hasAttribute(int type) {
+    return type <= lastAttribute;
+  }
+
+  /** Whether the kernel has close_range(2), which {@link #requestDetached} needs. */
+  @Internal
+  public static boolean canDetach() {
+    return Syscalls.call(CLOSE_RANGE, LAST_DESCRIPTOR, LAST_DESCRIPTOR, 0, 0, 0) == 0;
   }
 
   /** Runs a command and waits for its acknowledgement. */

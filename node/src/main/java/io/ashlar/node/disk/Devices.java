@@ -18,6 +18,9 @@ final class Devices {
   /** The backing name of a volume's loop or NBD device: TAG@VOLUME@GENERATION. */
   private static final Pattern VOLUME_FILE = Pattern.compile("(.*/)?[A-Za-z0-9-]+@vol-[^/]*");
 
+  /** The indexes that the node daemon uses. Before Linux 5.14, sysfs tells no more. */
+  private static final Pattern VOLUME_NBD = Pattern.compile("nbd[1-9][0-9]{3,}");
+
   /** Opening an optical or floppy drive moves it. */
   private static final Pattern DRIVE = Pattern.compile("(sr|fd)[0-9]+");
 
@@ -131,9 +134,11 @@ final class Devices {
   private boolean isVolume(Path entry, boolean anyUblk) throws IOException {
     Path disk = Files.exists(entry.resolve("partition")) ? entry.toRealPath().getParent() : entry;
     String backing = attribute(disk.resolve("loop/backing_file"));
+    String backend = attribute(disk.resolve("backend"));
     if ((anyUblk && disk.getFileName().toString().startsWith("ublkb"))
         || VOLUME_FILE.matcher(backing).matches()
-        || VOLUME_FILE.matcher(attribute(disk.resolve("backend"))).matches()) {
+        || VOLUME_FILE.matcher(backend).matches()
+        || (backend.isEmpty() && VOLUME_NBD.matcher(disk.getFileName().toString()).matches())) {
       return true;
     }
     List<Path> below = new ArrayList<>(entries(disk.resolve("slaves")));

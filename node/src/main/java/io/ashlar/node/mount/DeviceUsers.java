@@ -33,15 +33,15 @@ public final class DeviceUsers {
   /**
    * Whether a dead device whose name contains {@code marker} may still be open. Loop and NBD
    * devices show their name until the last close. A deleted ublk device leaves no trace, so it
-   * counts as open.
+   * counts as open. So does any connected NBD device that has no name, as before Linux 5.14.
    */
   public static boolean mayBeOpen(String majorMinor, String marker) {
     String nameFile = NAME_FILES.get(majorMinor.substring(0, majorMinor.indexOf(':') + 1));
+    Path device = BY_NUMBER.resolve(majorMinor);
     try {
-      return nameFile == null
-          || Files.readString(BY_NUMBER.resolve(majorMinor).resolve(nameFile)).contains(marker);
-    } catch (IOException gone) {
-      return false;
+      return nameFile == null || Files.readString(device.resolve(nameFile)).contains(marker);
+    } catch (IOException unnamed) {
+      return Files.exists(device.resolve("pid"));
     }
   }
 }

@@ -25,6 +25,7 @@ public final class Mounter {
 
   public void mount(Path device, Path target, String fsType, List<String> options)
       throws IOException {
+    SelinuxContexts.prepareFor(options);
     List<String> command = new ArrayList<>(List.of("mount", "-t", fsType));
     if (!options.isEmpty()) {
       command.addAll(List.of("-o", String.join(",", options)));

@@ -37,7 +37,7 @@ final class DevicesTest {
 
   @Test
   void volumesAndTheirPartitionsAreNoCandidatesForThePool() throws IOException {
-    for (String name : List.of("sda", "nbd0", "nbd1000/nbd1000p1", "ublkb0")) {
+    for (String name : List.of("sda", "nbd0", "nbd1000/nbd1000p1", "nbd1001", "ublkb0")) {
       Files.createDirectories(sys.resolve(name));
     }
     Files.writeString(sys.resolve("nbd0/backend"), "another-server");

@@ -107,6 +107,8 @@ public enum Feature {
   MIRRORS(5),
   /** The cluster records which of its keys a user has saved. */
   KEY_COPIES(5),
+  /** A node records the NBD devices that its kernel cannot identify. */
+  NBD_DEVICE_RECORDS(5),
   /** Nodes probe the quality of their links, and the controller acts on their reports. */
   LINK_REPORTS(5),
   /** A node's record lists its disks, and another node can adopt them. */

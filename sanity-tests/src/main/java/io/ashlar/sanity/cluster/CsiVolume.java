@@ -67,13 +67,18 @@ public final class CsiVolume {
       long sizeBytes,
       int replicas,
       String use,
-      Map<String, String> parameters)
+      Map<String, String> parameters,
+      String... mountFlags)
       throws InterruptedException {
+    VolumeCapability.Builder capability = capability(use).toBuilder();
+    for (String flag : mountFlags) {
+      capability.getMountBuilder().addMountFlags(flag);
+    }
     CreateVolumeRequest.Builder request =
         CreateVolumeRequest.newBuilder()
             .setName(name)
             .setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(sizeBytes))
-            .addVolumeCapabilities(capability(use))
+            .addVolumeCapabilities(capability)
             .putAllParameters(parameters)
             .putAllSecrets(secrets(parameters))
             .putParameters("ashlar.io/replicas", Integer.toString(replicas));

@@ -6,6 +6,7 @@ import static io.ashlar.sanity.cluster.CsiVolume.XFS;
 import static io.ashlar.sanity.cluster.Report.say;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.sanity.cluster.DevCluster;
@@ -32,10 +33,13 @@ final class FrontEndContractTest {
   private static final String ARCHITECTURE = System.getProperty("guest.arch", "amd64");
   private static final String OVERRIDE = System.getProperty("guest.frontEnd");
   private static final int KILLS = Integer.getInteger("guest.kills", 10);
+  private static final boolean SELINUX = Boolean.getBoolean("guest.selinux");
 
-  private static final boolean UBLK_RESIZES = !List.of("6.1", "6.12").contains(KERNEL);
+  private static final boolean BEFORE_6_9 = List.of("5.10", "6.1").contains(KERNEL);
+  private static final boolean UBLK_RESIZES = !List.of("5.10", "6.1", "6.12").contains(KERNEL);
   private static final String FRONT_END =
       OVERRIDE != null ? OVERRIDE : UBLK_RESIZES ? "ublk" : "nbd";
+  private static final boolean SURVIVES_KILLS = !(FRONT_END.equals("fuse") && BEFORE_6_9);
   private static final String FLAGS = OVERRIDE == null ? "" : "--front-end=" + OVERRIDE;
   private static final Map<String, String> DISK_NAMES =
       Map.of("ublk", "ublkb", "nbd", "nbd", "fuse", "loop");
@@ -59,8 +63,12 @@ final class FrontEndContractTest {
     logs = top.resolve("target/guest-logs/" + KERNEL + "-" + ARCHITECTURE + "-" + FRONT_END);
     GuestImage image = GuestImage.of(top, KERNEL, ARCHITECTURE);
     cluster = DevCluster.up(top, folder.resolve("c"), 0);
-    node = GuestNode.boot(top, cluster, NODE, image, "loop.max_part=15");
+    String arguments = "loop.max_part=15 " + (SELINUX ? GuestSelinux.KERNEL_ARGUMENT : "");
+    node = GuestNode.boot(top, cluster, NODE, image, arguments);
     guest = node.guest();
+    if (SELINUX) {
+      GuestSelinux.enforce(top, guest);
+    }
     node.start(FLAGS);
     say(guest.run("head -c 2M /dev/urandom >/run/pattern; uname -srm") + " with " + FRONT_END);
   }
@@ -68,7 +76,7 @@ final class FrontEndContractTest {
   @AfterEach
   void leavesNoDeviceAndNoKernelWarning() throws Exception {
     guest.await(
-        "! compgen -G '/sys/block/*/backend' && ! compgen -G '/sys/block/*/loop' && ! compgen -G"
+        "! compgen -G '/sys/block/nbd*/pid' && ! compgen -G '/sys/block/*/loop' && ! compgen -G"
             + " '/sys/class/ublk-char/*'");
     assertThat(guest.console()).doesNotContain("Call Trace", "Call trace");
   }
@@ -81,6 +89,7 @@ final class FrontEndContractTest {
         ending.keepLogs(logs);
         Files.writeString(logs.resolve("console"), guest.console());
         Files.writeString(logs.resolve("node-log"), stopping.log());
+        Files.writeString(logs.resolve("dmesg"), guest.run("dmesg"));
       }
     }
   }
@@ -107,12 +116,12 @@ final class FrontEndContractTest {
 
   @Test
   void operatorsSeeTheFrontEnd() throws Exception {
-    boolean limited = FRONT_END.equals("ublk") && !UBLK_RESIZES;
+    boolean limited = !SURVIVES_KILLS || (FRONT_END.equals("ublk") && !UBLK_RESIZES);
     String list = "";
     for (int attempt = 0; attempt < 10 && !list.contains(FRONT_END); attempt++) {
       list = cluster.cli(top, "node", "list"); // an emulated node can miss the query's deadline
     }
-    assertThat(list).endsWith(FRONT_END + (limited ? " (limited)" : ""));
+    assertThat(list).contains(" " + FRONT_END + (limited ? " (limited) " : "  "));
   }
 
   @Test
@@ -189,6 +198,7 @@ final class FrontEndContractTest {
 
   @Test
   void daemonKillsCauseNoIoError() throws Exception {
+    assumeTrue(SURVIVES_KILLS);
     try (GuestVolume loaded = volume(BLOCK, 64);
         GuestVolume unflushed = volume(BLOCK, 64);
         GuestVolume files = volume(EXT4, 64)) {
@@ -205,6 +215,63 @@ final class FrontEndContractTest {
         }
       }
       node.awaitReady();
+    }
+  }
+
+  /** Other front-ends treat a stop like a kill. */
+  @Test
+  void gracefulRestartsKeepMountsAndAKillNeedsTheRepair() throws Exception {
+    assumeFalse(SURVIVES_KILLS);
+    try (GuestVolume loaded = volume(BLOCK, 64);
+        GuestVolume files = volume(EXT4, 64)) {
+      String verify = "dd if=$1/last bs=16k iflag=direct | cmp - /run/last";
+      try (var _ = new VerifiedLoad(guest, loaded.path());
+          var _ = new VerifiedLoad(guest, files.path().resolve("load"))) {
+        for (int restart = 0; restart < KILLS; restart++) {
+          files.run("head -c 16k /dev/urandom | tee /run/last >$1/last");
+          guest.run(VerifiedLoad.untilInFlight(loaded.sysfs()));
+          node.replaceContainer(FLAGS);
+          files.run("sync $1/last;" + verify);
+        }
+      }
+      node.killAfter("true");
+      node.awaitReady();
+      assertIoFails(loaded);
+      assertThatThrownBy(() -> files.run(verify)).hasMessageContaining("Input/output error");
+      files.publish();
+      files.run(verify);
+    }
+  }
+
+  /** Before Linux 5.14 the kernel does not say whose an NBD device is. */
+  @Test
+  void anotherProgramsDeviceAtOurIndexIsLeftAlone() throws Exception {
+    assumeTrue(FRONT_END.equals("nbd") && KERNEL.equals("5.10"));
+    try (GuestVolume volume = volume(BLOCK, 64)) {
+      volume.run(WRITE + " conv=fsync");
+      String disk = volume.sysfs().getFileName().toString();
+      // The other server ends too, so its device would accept a socket from the next daemon.
+      node.killAfter(
+          """
+          kill -STOP $1
+          nbd-client -d /dev/%1$s
+          until [ ! -e /sys/block/%1$s ]; do ((SECONDS < 60)); sleep 0.2; done
+          truncate -s 8M /run/other
+          qemu-nbd --fork --pid-file /run/other.pid -f raw -k /run/other.sock /run/other &>/dev/null
+          nbd-client -unix /run/other.sock /dev/%1$s
+          kill -KILL $(</run/other.pid)
+          """
+              .formatted(disk));
+      node.awaitReady();
+      volume.unpublish();
+      volume.publish();
+      assertThat(volume.sysfs().getFileName().toString()).isNotEqualTo(disk);
+      volume.run(VERIFY);
+      assertThat(guest.run("blockdev --getsize64 /dev/$1", disk)).isEqualTo(Long.toString(8 * MIB));
+      assertThatThrownBy(
+              () -> guest.run("dd if=/dev/$1 of=/dev/null bs=4k count=1 iflag=direct", disk))
+          .hasMessageContaining("Input/output error");
+      guest.run("nbd-client -d /dev/$1", disk);
     }
   }
 
@@ -285,6 +352,43 @@ final class FrontEndContractTest {
     }
   }
 
+  @Test
+  void aConfinedProcessUsesContextMounts() throws Exception {
+    assumeTrue(SELINUX);
+    String pod = GuestSelinux.confine("c1,c2");
+    String context = GuestSelinux.mountOption("c1,c2");
+    for (String type : List.of(EXT4, XFS)) {
+      try (GuestVolume volume =
+          new GuestVolume(cluster, guest, NODE, type, 320 * MIB, Map.of(), context)) {
+        assertThat(volume.run("grep -F \" $1 \" /proc/mounts")).contains(context);
+        volume.run(pod + "set -- $1/file;" + WRITE + " conv=fsync;" + VERIFY);
+        assertThatThrownBy(() -> volume.run(GuestSelinux.confine("c1,c3") + "wc -c $1/file"))
+            .hasMessageContaining("Permission denied");
+        volume.expandAtController(512 * MIB);
+        volume.expandAtNode();
+        volume.run(pod + "fallocate -l 330M $1/large");
+
+        // A leaked mount keeps its context, so the daemon cannot mount it again to clean it.
+        // The next mount therefore replays a log that contains the growth.
+        String pid =
+            volume.run(
+                "unshare --mount sh -c \"exec 3>$1/late; cat /run/pattern >&3; exec sleep 1h\""
+                    + " &>/dev/null & echo $!");
+        try {
+          guest.await("grep -qx sleep /proc/$1/comm", pid);
+          volume.unpublish();
+          volume.publish();
+          volume.run(pod + "cmp /run/pattern $1/file; cmp /run/pattern $1/late");
+        } finally {
+          guest.run("kill $1", pid);
+        }
+      }
+    }
+    assertThat(guest.run("dmesg").lines().filter(line -> line.contains("avc:  denied")))
+        .isNotEmpty()
+        .allMatch(line -> line.contains("scontext=system_u:system_r:container_t:s0:c1,c3"));
+  }
+
   /** The hog is a tmpfs file: without swap, its memory cannot be reclaimed. */
   @Test
   void bufferedWritesCompleteBesideAMemoryHog() throws Exception {
@@ -322,7 +426,7 @@ final class FrontEndContractTest {
    */
   @Test
   void aKillDuringAResizeNeedsNoReboot() throws Exception {
-    assumeTrue(FRONT_END.equals("nbd") && !KERNEL.equals("6.1"));
+    assumeTrue(FRONT_END.equals("nbd") && !BEFORE_6_9);
     Map<String, String> slow = Map.of("ashlar.io/iops-read-limit", "10");
     try (GuestVolume volume = new GuestVolume(cluster, guest, NODE, BLOCK, 64 * MIB, slow)) {
       volume.run(WRITE + " conv=fsync");

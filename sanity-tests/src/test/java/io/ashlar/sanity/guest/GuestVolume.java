@@ -27,13 +27,16 @@ final class GuestVolume implements AutoCloseable {
       String node,
       String use,
       long sizeBytes,
-      Map<String, String> parameters)
+      Map<String, String> parameters,
+      String... mountFlags)
       throws IOException, InterruptedException {
     this.cluster = cluster;
     this.guest = guest;
     this.node = node;
     this.use = use;
-    this.volume = CsiVolume.create(cluster, "v" + System.nanoTime(), sizeBytes, 0, use, parameters);
+    this.volume =
+        CsiVolume.create(
+            cluster, "v" + System.nanoTime(), sizeBytes, 0, use, parameters, mountFlags);
     guest.run("mkdir -p $1", path().resolveSibling("staging"));
     publish();
   }

@@ -169,7 +169,7 @@ public enum FindingCode {
       "volumes.md#expand-by-rule"),
   FRONT_END_LIMITED(
       "A node's kernel or settings rule out the preferred block device front-end.",
-      "Use Linux 6.1 or newer with the `nbd` module, and the front-end `auto`.",
+      "Use Linux 5.10 or newer with the `nbd` module, and the front-end `auto`.",
       ""),
   JOB_STALLED(
       "A running backup, restore, verification or deletion has made no progress for five minutes.",

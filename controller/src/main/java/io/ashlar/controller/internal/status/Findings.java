@@ -146,7 +146,7 @@ final class Findings {
                 Severity.WARNING,
                 FindingCode.FRONT_END_LIMITED,
                 "The front-end of node %s is limited: %s.".formatted(node, warning),
-                "Use Linux 6.1 or newer with the nbd module, and the front-end 'auto'.",
+                "Use Linux 5.10 or newer with the nbd module, and the front-end 'auto'.",
                 "ashlar node get " + node));
   }
 

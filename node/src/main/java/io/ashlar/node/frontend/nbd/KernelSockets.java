@@ -54,7 +54,7 @@ final class KernelSockets {
 
   /** Blocks. If the kernel does not keep its end, the link ends at once. */
   Link open(BlockDevice target, Handover handover) throws IOException {
-    SocketPair pair = SocketPair.open(SEND_BUFFER_BYTES);
+    SocketPair pair = KernelSocketPair.open(SEND_BUFFER_BYTES);
     try {
       Link link = CompletableFuture.supplyAsync(() -> serve(pair.first(), target), loop).join();
       handover.accept(pair.second());

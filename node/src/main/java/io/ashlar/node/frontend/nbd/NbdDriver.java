@@ -1,6 +1,8 @@
 package io.ashlar.node.frontend.nbd;
 
 import io.ashlar.block.BlockDevice;
+import io.ashlar.model.internal.Feature;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.KernelSupport;
 import io.ashlar.node.frontend.KernelVersion;
@@ -11,11 +13,11 @@ import io.ashlar.node.frontend.driver.SysfsDisk;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.sys.Errno;
+import io.ashlar.sys.GenericNetlink;
 import io.ashlar.sys.SyscallException;
 import io.grpc.Server;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -32,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /** The kernel's NBD driver. One lock covers all commands, which the kernel serializes anyway. */
 public final class NbdDriver implements BlockDriver {
   private static final Logger LOG = LoggerFactory.getLogger(NbdDriver.class);
-  private static final String BACKEND_PREFIX = "ashlar@";
+  private static final Path SYS_BLOCK = Path.of("/sys/block");
+  private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
   /** Leaves /dev/nbd0 and its neighbours to tools that expect them. The udev rules rely on it. */
   private static final int FIRST_INDEX = 1000;
@@ -49,26 +52,42 @@ public final class NbdDriver implements BlockDriver {
           task -> Thread.ofPlatform().name("nbd-reconnect").daemon().start(task));
 
   private final PerLoop<KernelSockets> sockets;
+  private final NbdIdentities identities;
   private boolean stopped;
 
   public NbdDriver(PerLoop<PooledLoop> loops) {
+    this(loops, Path.of("/run/ashlar/nbd"));
+  }
+
+  private NbdDriver(PerLoop<PooledLoop> loops, Path recordDir) {
+    this.identities = new NbdIdentities(SYS_BLOCK, BOOT_ID, recordDir);
     long bytesMax = NbdServer.BYTES_MAX / loops.all().size();
     this.sockets = loops.map(it -> new KernelSockets(it.loop(), it.pool(), bytesMax));
   }
 
+  /** Where the kernel cannot identify devices, records in {@code recordDir} do. */
+  @Internal
+  public static NbdDriver recordingIn(Path recordDir, PerLoop<PooledLoop> loops) {
+    return new NbdDriver(loops, recordDir);
+  }
+
   /** Loads the module if necessary. */
   public static KernelSupport probe() {
-    if (!KernelVersion.running().isAtLeast(6, 1)) {
-      return KernelSupport.unusable("needs Linux 6.1 or newer");
-    }
+    return probe(Feature.NBD_DEVICE_RECORDS.level());
+  }
+
+  /** As {@link #probe()}, in a cluster at this feature level. */
+  @Internal
+  public static KernelSupport probe(int featureLevel) {
     if (!Epoll.isAvailable()) {
       return KernelSupport.unusable(
           "cannot load the epoll library: " + Epoll.unavailabilityCause());
     }
     try {
       loadModule();
-      var _ = NbdNetlink.family();
-      return KernelSupport.FULL;
+      return new NbdSupport(
+              KernelVersion.running(), NbdNetlink.storesBackend(), GenericNetlink.canDetach())
+          .at(featureLevel);
     } catch (SyscallException failed) {
       return KernelSupport.unusable(
           "needs the host's network namespace (" + failed.getMessage() + ")");
@@ -94,28 +113,14 @@ public final class NbdDriver implements BlockDriver {
   @Override
   public Map<Long, Integer> list() throws IOException {
     Map<Long, Integer> found = new HashMap<>();
-    for (int index : SysfsDisk.indexes(Path.of("/sys/block"), "nbd")) {
-      idAt(index).ifPresent(id -> found.put(id.token(), index));
+    for (int index : SysfsDisk.indexes(SYS_BLOCK, "nbd")) {
+      identities.at(index).ifPresent(id -> found.put(id.token(), index));
     }
     return found;
   }
 
-  private Optional<DeviceId> idAt(int index) throws IOException {
-    try {
-      String backend = Files.readString(backendFile(index), StandardCharsets.ISO_8859_1).strip();
-      return backend.startsWith(BACKEND_PREFIX)
-          ? DeviceId.parse(backend.substring(BACKEND_PREFIX.length()))
-          : Optional.empty();
-    } catch (IOException failed) {
-      if (Files.exists(backendFile(index))) {
-        throw failed;
-      }
-      return Optional.empty();
-    }
-  }
-
-  private Path backendFile(int index) {
-    return disk(index).directory().resolve("backend");
+  private boolean isAt(int index, DeviceId id) throws IOException {
+    return identities.at(index).equals(Optional.of(id));
   }
 
   @Override
@@ -126,14 +131,40 @@ public final class NbdDriver implements BlockDriver {
   @Override
   public synchronized Server create(DeviceId id, DeviceSpec spec, BlockDevice target)
       throws IOException {
+    if (NbdNetlink.storesBackend()) {
+      return connect(id, spec, spec.sizeBytes(), target);
+    }
+    // A crash before the record leaves a device that is never served. Empty, it blocks no reader.
+    ReconnectingServer server = connect(id, spec, 0, target);
+    try {
+      identities.record(server.index, id);
+      NbdNetlink.setInitialSize(server.index, NbdIdentities.backend(id), spec.sizeBytes());
+      return server;
+    } catch (IOException failed) {
+      server.close();
+      try {
+        NbdNetlink.disconnect(server.index);
+      } catch (IOException alsoFailed) {
+        failed.addSuppressed(alsoFailed);
+      }
+      throw failed;
+    }
+  }
+
+  private ReconnectingServer connect(
+      DeviceId id, DeviceSpec spec, long sizeBytes, BlockDevice target) throws IOException {
     int attempts = 0;
     for (int index = FIRST_INDEX; ; index++) {
-      if (Files.exists(backendFile(index))) {
+      // On a disconnected device that is still open, an old driver's CONNECT waits for the close.
+      if (Files.exists(disk(index).directory())) {
         continue;
       }
       ReconnectingServer server = new ReconnectingServer(id, index, target);
       try {
-        server.open(socket -> NbdNetlink.connect(server.index, BACKEND_PREFIX + id, spec, socket));
+        server.open(
+            socket ->
+                NbdNetlink.connect(
+                    server.index, NbdIdentities.backend(id), spec, sizeBytes, socket));
         return server;
       } catch (SyscallException failed) {
         if (!INDEX_TAKEN.contains(failed.errno()) || ++attempts == CONNECT_ATTEMPTS) {
@@ -153,7 +184,7 @@ public final class NbdDriver implements BlockDriver {
 
   @Override
   public synchronized void remove(DeviceId id, int index) throws IOException {
-    if (idAt(index).equals(Optional.of(id))) {
+    if (isAt(index, id)) {
       NbdNetlink.disconnect(index);
     }
   }
@@ -183,17 +214,25 @@ public final class NbdDriver implements BlockDriver {
     }
 
     void reconnect() throws IOException {
+      // An old driver would let us take over whichever device has the index now.
+      if (!isAt(index, id)) {
+        lost();
+        return;
+      }
       try {
         removeResizeTimeouts();
-        open(socket -> NbdNetlink.reconnect(index, BACKEND_PREFIX + id, socket));
+        open(socket -> NbdNetlink.reconnect(index, NbdIdentities.backend(id), socket));
       } catch (SyscallException failed) {
         if (failed.errno() != Errno.EINVAL) {
           throw failed;
         }
-        LOG.warn(
-            "event=device_lost volume={} reason=\"nbd{} was disconnected\"", id.volume(), index);
-        connected = false;
+        lost();
       }
+    }
+
+    private void lost() {
+      LOG.warn("event=device_lost volume={} reason=\"nbd{} was disconnected\"", id.volume(), index);
+      connected = false;
     }
 
     private void linkEnded() {
@@ -238,8 +277,8 @@ public final class NbdDriver implements BlockDriver {
 
     /** The longer timer is the trace of a resize that failed or was interrupted. */
     private void removeResizeTimeouts() throws IOException {
-      if (Files.exists(backendFile(index)) && !disk(index).hasUsualRequestTimer()) {
-        NbdNetlink.removeTimeouts(index, BACKEND_PREFIX + id);
+      if (isAt(index, id) && !disk(index).hasUsualRequestTimer()) {
+        NbdNetlink.removeTimeouts(index, NbdIdentities.backend(id));
       }
     }
 
@@ -251,17 +290,21 @@ public final class NbdDriver implements BlockDriver {
               "Cannot resize the device of volume %s while it reconnects. Retry."
                   .formatted(id.volume()));
         }
-        NbdNetlink.resize(index, BACKEND_PREFIX + id, sizeBytes);
+        NbdNetlink.resize(index, NbdIdentities.backend(id), sizeBytes);
       }
     }
 
     @Override
     public void remove() throws IOException {
       synchronized (NbdDriver.this) {
-        connected = false;
-        link.close(); // first, or DISCONNECT could wait for space in the socket
+        close(); // first, or DISCONNECT could wait for space in the socket
         NbdDriver.this.remove(id, index);
       }
+    }
+
+    void close() {
+      connected = false;
+      link.close();
     }
   }
 }

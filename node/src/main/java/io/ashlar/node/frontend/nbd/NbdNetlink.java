@@ -38,20 +38,31 @@ final class NbdNetlink {
     return GenericNetlink.family("nbd");
   }
 
+  /** Whether the driver stores a device's backend identifier, as it does from Linux 5.14. */
+  static boolean storesBackend() throws IOException {
+    return family().hasAttribute(BACKEND_IDENTIFIER);
+  }
+
   /**
    * Only with one socket and no timeout does the driver let a slow request wait, and still resend a
    * request whose socket was replaced (nbd_xmit_timeout).
    */
-  static void connect(int index, String backend, DeviceSpec spec, int socket) throws IOException {
+  static void connect(int index, String backend, DeviceSpec spec, long sizeBytes, int socket)
+      throws IOException {
     family()
         .request(
             CONNECT,
             withoutTimeouts(device(index, backend))
-                .u64(SIZE_BYTES, spec.sizeBytes())
+                .u64(SIZE_BYTES, sizeBytes)
                 .u64(BLOCK_SIZE_BYTES, spec.sectorBytes())
                 .u64(SERVER_FLAGS, Nbd.transmissionFlags(spec.readOnly(), false))
                 .u64(CLIENT_FLAGS, DESTROY_ON_DISCONNECT)
                 .nested(SOCKETS, sockets(socket)));
+  }
+
+  /** Sizes a device that was connected empty, and so has no requests. */
+  static void setInitialSize(int index, String backend, long sizeBytes) throws IOException {
+    family().request(RECONFIGURE, device(index, backend).u64(SIZE_BYTES, sizeBytes));
   }
 
   /** Succeeds but drops the socket if the driver has not noticed yet that the old one is dead. */

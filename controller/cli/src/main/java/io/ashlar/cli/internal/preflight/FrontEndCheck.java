@@ -17,8 +17,8 @@ record FrontEndCheck(Path root, String release) {
   private static final int CAP_SYS_MODULE = 16;
 
   Check run(String subject) {
-    String frontEnd = hasUblk() ? "ublk" : isAtLeast(6, 1) && hasNbd() ? "nbd" : "fuse";
-    if (frontEnd.equals("fuse") && isAtLeast(6, 1) && isInstalled("nbd")) {
+    String frontEnd = hasUblk() ? "ublk" : allowsNbd() && hasNbd() ? "nbd" : "fuse";
+    if (frontEnd.equals("fuse") && allowsNbd() && isInstalled("nbd")) {
       return Check.advised(
           subject,
           "front-end",
@@ -32,8 +32,8 @@ record FrontEndCheck(Path root, String release) {
         "front-end",
         !frontEnd.equals("fuse") || isAtLeast(6, 9),
         frontEnd,
-        "No front-end here survives a node daemon crash. Use Linux 6.9 or newer, or Linux 6.1 or"
-            + " newer with the nbd module.");
+        "A crash of the node daemon would break this node's mounts; a graceful restart keeps them."
+            + " Use Linux 6.9 or newer, or Linux 5.10 or newer with the nbd module.");
   }
 
   /** I/O on a stalled volume waits uninterruptibly, whichever front-end serves it. */
@@ -53,6 +53,13 @@ record FrontEndCheck(Path root, String release) {
     return (isAtLeast(6, 18) || (isAtLeast(6, 16) && !isAtLeast(6, 17)))
         && hasModule("ublk_drv")
         && !read("proc/sys/kernel/io_uring_disabled").contains("2");
+  }
+
+  /**
+   * The daemon asks the loaded driver instead, and so also accepts a backport to an older kernel.
+   */
+  private boolean allowsNbd() {
+    return isAtLeast(5, 14) || (isAtLeast(5, 10) && !isAtLeast(5, 13));
   }
 
   /** With this alias the host loads the module for a netlink lookup, which needs no capability. */

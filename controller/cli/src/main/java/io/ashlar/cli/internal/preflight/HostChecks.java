@@ -61,9 +61,9 @@ public final class HostChecks {
     return Check.advised(
         subject,
         "kernel",
-        Check.isAtLeast(release, 6, 1),
+        Check.isAtLeast(release, 5, 10),
         release,
-        "Before Linux 6.1, volumes must be mounted again after a node daemon crash.");
+        "Use Linux 5.10 or newer. Older kernels are untested, and may not mount XFS volumes.");
   }
 
   private static Check device(Path device, String module) {

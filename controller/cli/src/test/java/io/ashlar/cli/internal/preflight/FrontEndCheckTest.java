@@ -23,10 +23,11 @@ final class FrontEndCheckTest {
   @Test
   void followsKernelAndModules() throws IOException {
     String both = "kernel/drivers/block/nbd.ko.xz:\nkernel/drivers/block/ublk_drv.ko:\n";
-    assertThat(predict("5.15.0", both)).isEqualTo("fuse warning");
+    assertThat(predict("5.4.0", both)).isEqualTo("fuse warning");
+    assertThat(predict("5.13.0", both)).isEqualTo("fuse warning");
     assertThat(predict("6.1.0", "")).isEqualTo("fuse warning");
     assertThat(predict("6.12.0", "")).isEqualTo("fuse ok");
-    for (String release : List.of("6.1.0", "6.12.0", "6.17.0")) {
+    for (String release : List.of("5.10.0", "5.14.0-427.el9.x86_64", "6.1.0", "6.12.0", "6.17.0")) {
       assertThat(predict(release, both)).isEqualTo("nbd ok");
     }
     assertThat(predict("6.18.0", both)).isEqualTo("ublk ok");
