@@ -102,7 +102,7 @@ final class Pools implements DiskClasses, AutoCloseable {
     loop.execute(() -> store.home().pool().confine(loop::inLoop));
     ReplicaHost host = router.sibling(ports.apply(store), disks.pool());
     // Before heartbeats announce the pool.
-    replicas.add(new LocalReplicas.Pool(diskClass, loop, host, disks::awaitsDisks));
+    replicas.add(new LocalReplicas.Pool(diskClass, loop, host, disks::mayHideReplicas));
     start(new RunningPool(diskClass, loop, disks, host));
   }
 

@@ -3,6 +3,9 @@ package io.ashlar.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.platform.commons.support.ReflectionSupport;
+import io.ashlar.store.LogStore;
+import java.lang.reflect.Method;
 import io.ashlar.block.AlignedPool;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.CreateReplicaReply;
@@ -302,6 +305,28 @@ final class PoolsTest {
       assertThat(life.inventory(0).getReplicasList())
           .hasSize(2)
           .allMatch(it -> it.getClean() && !it.getIncomplete());
+    }
+  }
+
+  /** A success would end the tombstone, and the replica would return without a record. */
+  @Test
+  void aDeletionIsRefusedForAsLongAsTheOnlyDiskHasFailed() throws Exception {
+    String disk = disk("sda");
+    try (Life life = new Life(disk)) {
+      life.create("default", 1);
+      RunningPool pool = life.pools.all().getFirst();
+      Method fail = LogStore.class.getDeclaredMethod("fail", String.class);
+      pool.await(
+          () -> ReflectionSupport.invokeMethod(fail, pool.disks().pool().stores().getFirst(), "EIO"));
+
+      for (int attempt = 0; attempt < 2; attempt++) {
+        assertThatThrownBy(() -> life.delete(1)).hasMessageContaining("failed");
+      }
+    }
+    try (Life life = new Life(disk)) {
+      assertThat(life.replicas()).containsExactly("default:1");
+      life.delete(1);
+      assertThat(life.replicas()).isEmpty();
     }
   }
 

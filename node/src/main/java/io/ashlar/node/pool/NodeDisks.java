@@ -78,6 +78,12 @@ public final class NodeDisks implements AutoCloseable {
     return refusal.isPresent() && leftOut.stream().anyMatch(disk -> disk.id().isPresent());
   }
 
+  /** Whether all its disks are missing or have failed, and may return with replicas. */
+  @Internal
+  public boolean mayHideReplicas() {
+    return awaitsDisks() || (!disks.isEmpty() && pool.failed());
+  }
+
   /** For operators; any thread. */
   public DiskChanges changes() {
     return changes;

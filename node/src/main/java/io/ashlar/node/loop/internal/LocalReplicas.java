@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 public final class LocalReplicas {
   /**
    * @param replicas to be used on {@code loop}
-   * @param awaitsDisks whether it started without its disks, which may hold replicas; on {@code
-   *     loop}
+   * @param awaitsDisks whether its disks, which may hold replicas, are missing or have all failed;
+   *     on {@code loop}
    */
   public record Pool(
       String diskClass, Executor loop, ReplicaHost replicas, BooleanSupplier awaitsDisks) {}
