@@ -1,5 +1,6 @@
 package io.ashlar.protocol;
 
+import java.time.Duration;
 import io.ashlar.block.BlockDevice;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.PayloadPool;
@@ -70,6 +71,8 @@ public final class CoordinatorMachine {
       OptionalLong generation,
       Optional<VolumeKey> key,
       boolean inUse) {}
+
+  private static final long REMOVAL_CHECK_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final Opening opening;
   private final CoordinatorRef self;
@@ -668,9 +671,15 @@ public final class CoordinatorMachine {
       }
     }
 
+    /** The controller removes an out-of-sync member without telling its coordinator. */
     @Override
     public void memberLost(MemberLink member, long time) {
       status.setNow(time);
+      if (!record.busy()
+          && record.respondedAt() <= time - REMOVAL_CHECK_NANOS
+          && !record.membership().inSync().contains(member.member().replica())) {
+        record.invalidate();
+      }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ashlar.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.model.MembershipRules;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.BlockRun;
@@ -56,6 +57,21 @@ final class CoordinatorMachineTest {
     cluster.member(3).answerKeptBack();
     cluster.pass(200);
     assertThat(cluster.membership().inSync()).containsExactly(1L, 3L);
+  }
+
+  @Test
+  void aMemberThatTheControllerRemovedIsNotDialedForEver() {
+    ScriptedCluster cluster = ScriptedCluster.serving(3);
+    cluster.member(3).disappear();
+    var _ = cluster.write(0);
+    cluster.passUntil(it -> it.membership().inSync().size() == 2);
+    cluster.pass(5_000);
+    cluster.change(it -> MembershipRules.without(it, 3));
+
+    cluster.pass(31_000);
+    assertThat(cluster.machine().linkTimings())
+        .extracting(it -> it.member().replica())
+        .containsExactly(1L, 2L);
   }
 
   /** As for a disk that is about to fail: it answers, but later than all others, each time. */
