@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Garbage-collects replicas that have a tombstone, and orphans: replicas that their volume's
  * record, read after the node listed them, does not name. A replica with neither record nor
  * tombstone is never deleted, because the metadata store may have lost the record; the status
- * reports it. Runs on sweeper threads.
+ * reports it. Thread-safe.
  */
 public final class ReplicaCollector {
   private static final Logger log = LoggerFactory.getLogger(ReplicaCollector.class);
@@ -35,8 +35,20 @@ public final class ReplicaCollector {
 
   /** Deletes the tombstoned replicas of reachable nodes, and the tombstones of deleted nodes. */
   public void emptyGraves() {
+    collect(cluster.graves().cached().all());
+  }
+
+  /** Deletes the volume's tombstoned replicas on this node now, since they block a new one. */
+  void collectTombstoned(VolumeId volume, NodeId node) {
+    collect(
+        cluster.graves().cached().all().stream()
+            .filter(it -> it.value().volume().equals(volume) && it.value().node().equals(node))
+            .toList());
+  }
+
+  private void collect(List<Versioned<Grave>> tombstones) {
     List<Versioned<Grave>> due = new ArrayList<>();
-    for (Versioned<Grave> grave : cluster.graves().cached().all()) {
+    for (Versioned<Grave> grave : tombstones) {
       if (cluster.nodes().isReachable(grave.value().node())) {
         // Read again: the cache may predate a restore of the store.
         skippingUnreadable(

@@ -130,6 +130,8 @@ public final class VolumeReconciler {
   private Step reconcileReplicas(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     if (record.operations().adding().isPresent()) {
+      NodeId node = record.operations().adding().get().member().node();
+      new ReplicaCollector(cluster).collectTombstoned(record.id(), node);
       return addition.finish(volume);
     }
     if (MoveProgress.isOver(cluster.nodes(), record)) {

@@ -74,6 +74,20 @@ final class ReplicaAdditionTest {
     assertThat(record().membership().inSync()).containsExactly(1L);
   }
 
+  /** The node would refuse the new replica, and then be avoided for a minute. */
+  @Test
+  void aDroppedReplicaOnTheSameNodeIsDeletedFirst() {
+    Member dropped = CopyBench.member(3);
+    bench.cluster.bury(CopyBench.VOLUME, dropped);
+    begun();
+    VolumeReconciler reconciler =
+        new VolumeReconciler(bench.cluster, () -> bench.now, Duration.ZERO, Duration.ofHours(1));
+
+    assertThat(reconciler.step(bench.volume().key())).isEqualTo(Step.AGAIN);
+    assertThat(bench.deleted).containsExactly(dropped.replica());
+    assertThat(bench.members()).containsExactly(node(1), node(3));
+  }
+
   /** Its promise would otherwise keep out the coordinator that serves in the present epoch. */
   @Test
   void itIsBornOneEpochBelowThePresentOne() {
