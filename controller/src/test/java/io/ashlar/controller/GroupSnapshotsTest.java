@@ -189,6 +189,17 @@ final class GroupSnapshotsTest {
 
   /** Its coordinators may take longer than a caller waits. */
   @Test
+  void anAttachedMemberWithoutACoordinatorGetsOne() {
+    for (String id : List.of(first, second)) {
+      var _ = cluster.csi().controllerPublishVolume(publish(id, "node-1"));
+    }
+    cluster.node(1).openCoordinator(first);
+    cluster.node(1).crashCoordinator(first);
+
+    assertThat(takeWithRetries().getSnapshotsCount()).isEqualTo(2);
+  }
+
+  @Test
   void volumesThatNobodyUsesAreSnapshotOverSeveralCalls() {
     long busyUntil = System.nanoTime() + Duration.ofSeconds(2).toNanos();
     cluster

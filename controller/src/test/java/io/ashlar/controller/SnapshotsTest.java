@@ -143,6 +143,25 @@ final class SnapshotsTest {
     assertThat(cluster.nodes()).noneMatch(node -> node.calls().contains("open"));
   }
 
+  /** As after a reboot, while only a new stage call can bring the volume's key. */
+  @Test
+  void anAttachedVolumeThatLostItsCoordinatorGetsAnother() {
+    attachToNode1();
+    cluster.node(1).crashCoordinator(id);
+
+    assertThat(take(id, "one").getReadyToUse()).isTrue();
+    assertThat(membership().getCoordinator().getNodeId()).isEqualTo("node-1");
+    assertNoNumberWasAskedOfTwo();
+  }
+
+  @Test
+  void anAttachedVolumeThatIsNotStagedGetsACoordinator() {
+    var _ = cluster.csi().controllerPublishVolume(publish(id, "node-1"));
+
+    assertThat(take(id, "one").getReadyToUse()).isTrue();
+    assertThat(membership().getCoordinator().getNodeId()).isEqualTo("node-1");
+  }
+
   @Test
   void theSameNameIsTheSameSnapshotButNotOfAnotherVolume() {
     Snapshot snapshot = take(id, "one");

@@ -1,5 +1,6 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.controller.reconcile.internal.MissingCoordinator;
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.BackupJob;
 import io.ashlar.control.v1.JobSpec;
@@ -207,6 +208,7 @@ final class BackupReconciler {
    * reconciler of a detached volume opens one for this flag.
    */
   private void revalidate(VolumeRecord volume) {
+    MissingCoordinator.open(cluster, volume);
     cluster
         .volume(volume.id())
         .filter(it -> it.value().membership().attachment().isEmpty())

@@ -160,6 +160,7 @@ public final class Attachments implements AutoCloseable {
         // The key died with the device holder. Only a CSI call with secrets brings it back.
         LOG.warn("event=attachment_locked volume={} reason=\"{}\"", volume, e.getMessage());
         cleanUpUnlessAttached(volume);
+        openForMaintenance(volume);
         return;
       } catch (StatusRuntimeException | IOException e) {
         if (Attachment.isOver(e)) {
@@ -171,6 +172,15 @@ public final class Attachments implements AutoCloseable {
         Attachment.pauseBeforeRetry();
       }
     }
+  }
+
+  /**
+   * Snapshots, resyncs and the recovery from a power loss need a coordinator but no key, and only
+   * the attached node may run one.
+   */
+  private void openForMaintenance(VolumeId volume) {
+    VolumeLoop home = context.loops().assign(volume);
+    home.loop().execute(() -> home.coordinators().openForRepair(volume));
   }
 
   /** It may have been detached since the notes were read. */

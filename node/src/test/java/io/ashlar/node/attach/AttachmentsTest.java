@@ -4,6 +4,7 @@ import static io.ashlar.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.TestInfo;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.control.v1.CompareAndSetRequest;
 import io.ashlar.control.v1.GetVolumeRequest;
@@ -134,8 +135,12 @@ final class AttachmentsTest {
   }
 
   @BeforeEach
-  void start() throws Exception {
-    controllers = new StandInController(Optional.empty(), record());
+  void start(TestInfo test) throws Exception {
+    VolumeView.Builder record = record().toBuilder();
+    if (test.getTags().contains("encrypted")) {
+      record.getKeyBuilder().setText("ashlar:0000000000000000:AAAA").setCheck("0000000000000000");
+    }
+    controllers = new StandInController(Optional.empty(), record.build());
     controller =
         new ControllerClient(
             List.of(controllers.address()),
@@ -275,6 +280,20 @@ final class AttachmentsTest {
     silent = false;
     Thread.sleep(1_000);
     assertThat(isOpen()).isFalse();
+  }
+
+  /** After a reboot, only the next stage call brings the key. */
+  @Test
+  @Tag("encrypted")
+  void aVolumeWhoseKeyIsLostGetsAMaintenanceCoordinator() throws Exception {
+    Files.createFile(folder.resolve("attachments").resolve(VOLUME.value()));
+    attachments.resume(Duration.ofSeconds(10));
+
+    Eventually.await(
+        () ->
+            node.onLoop(() -> coordinators.find(VOLUME).map(VolumeCoordinator::state))
+                .equals(Optional.of(CoordinatorState.SERVING)));
+    assertThat(attachments.volumes()).isEmpty();
   }
 
   /** The kernel flushes a device while it is made, and waits for the answer whatever happens. */

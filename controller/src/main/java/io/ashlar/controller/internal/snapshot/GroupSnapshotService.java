@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.snapshot;
 
+import io.ashlar.controller.reconcile.internal.MissingCoordinator;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
@@ -108,6 +109,9 @@ public final class GroupSnapshotService {
         // A member was hidden for so long that garbage collection has just removed it.
       }
       volumeIds.forEach(id -> update(id, record -> without(record, group)));
+      if (!taken) {
+        volumes.forEach(it -> MissingCoordinator.open(cluster, it));
+      }
       if (holders.isEmpty()) {
         holders = only(among, findHolders(volumeIds, term));
       }
@@ -235,6 +239,9 @@ public final class GroupSnapshotService {
       update(id, record -> requested(record, name, group));
       VolumeRecord record = records.require(id).value();
       if (record.membership().inUse()) {
+        if (record.membership().coordinator().isEmpty()) {
+          MissingCoordinator.open(cluster, record);
+        }
         attached.add(attached(record, group));
       } else {
         detachedGenerations.put(id, record.membership().generation());

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.snapshot;
 
+import io.ashlar.controller.reconcile.internal.MissingCoordinator;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
@@ -91,6 +92,7 @@ public final class SnapshotReconciler {
     Optional<CoordinatorRef> coordinator =
         record.membership().coordinator().filter(ref -> cluster.nodes().isReachable(ref.node()));
     if (coordinator.isEmpty()) {
+      SnapshotChanges.next(record).ifPresent(_ -> MissingCoordinator.open(cluster, record));
       return Step.after(POLL_INTERVAL, "its snapshots wait for a coordinator");
     }
     try {
@@ -99,6 +101,9 @@ public final class SnapshotReconciler {
           ? take(volume, next.get(), coordinator.get())
           : tell(volume, coordinator.get());
     } catch (AgentException failed) {
+      if (failed.kind() != AgentException.Kind.UNREACHABLE) {
+        MissingCoordinator.open(cluster, record);
+      }
       return Step.after(RETRY, "%s", failed.getMessage());
     }
   }
