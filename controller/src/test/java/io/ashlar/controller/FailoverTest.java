@@ -1,5 +1,6 @@
 package io.ashlar.controller;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static io.ashlar.controller.csi.CsiRequests.delete;
 import static io.ashlar.controller.csi.CsiRequests.publish;
 import static io.ashlar.controller.csi.CsiRequests.unpublish;
@@ -250,7 +251,7 @@ final class FailoverTest {
   }
 
   @Test
-  void aPromiseAboveTheRecordRaisesTheFence() {
+  void aPromiseAboveTheRecordRevealsARestoreBeforeTheFenceHolds() throws InterruptedException {
     cluster.csi().controllerPublishVolume(publish(id, "node-1"));
     openOn(cluster.node(1), 5);
     cluster
@@ -260,9 +261,35 @@ final class FailoverTest {
                 node.replicas()
                     .replaceAll((replica, info) -> info.toBuilder().setPromisedEpoch(40).build()));
 
-    cluster.csi().controllerUnpublishVolume(unpublish(id, "node-1"));
+    await(
+        () ->
+            catchThrowable(() -> cluster.csi().controllerUnpublishVolume(unpublish(id, "node-1")))
+                == null);
 
-    assertThat(view().getMembership().getEpoch()).isEqualTo(41);
+    assertThat(view().getMembership().getEpoch()).isGreaterThan(40);
+    assertThat(view().getRevision() >> 48).as("the era").isEqualTo(1);
+  }
+
+  /** Its promises may show that the record is from a backup. */
+  @Test
+  void noCoordinatorOpensBeforeEachReachableMemberHasListedItsReplicas() throws Exception {
+    cluster.csi().controllerPublishVolume(publish(id, "node-1"));
+    cluster.stopController();
+    cluster
+        .node(3)
+        .hook(
+            call -> {
+              if (call.equals("list")) {
+                throw io.grpc.Status.UNAVAILABLE.asRuntimeException();
+              }
+            });
+    cluster.startController();
+    await(() -> catchThrowable(this::view) == null);
+
+    assertThatThrownBy(() -> openOn(cluster.node(1), 5))
+        .hasMessageContaining("waiting for the replicas of node node-3");
+    cluster.node(3).hook(_ -> {});
+    await(() -> catchThrowable(() -> openOn(cluster.node(1), 5)) == null);
   }
 
   @Test

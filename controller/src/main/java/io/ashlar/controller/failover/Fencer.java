@@ -1,5 +1,6 @@
 package io.ashlar.controller.failover;
 
+import io.ashlar.controller.internal.observe.RestoreDetector;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Promise;
 import io.ashlar.controller.reconcile.Cluster;
@@ -60,6 +61,9 @@ public final class Fencer {
     }
     sinceNanos.putIfAbsent(key, clock.nanos());
     List<Answer> answers = askUntilPromised(record);
+    if (answers.stream().anyMatch(it -> revealsRestore(record, it))) {
+      return Step.AGAIN;
+    }
     if (answers.stream().anyMatch(Fencer::promised)) {
       return holds(key, record);
     }
@@ -74,6 +78,13 @@ public final class Fencer {
       return Step.AGAIN;
     }
     return Step.after(delay(answers), "%s", describe(record, answers));
+  }
+
+  private boolean revealsRestore(VolumeRecord record, Answer answer) {
+    return answer
+        .promise()
+        .filter(it -> RestoreDetector.check(cluster, record, answer.member(), it.promisedEpoch()))
+        .isPresent();
   }
 
   private static boolean promised(Answer answer) {

@@ -1,6 +1,7 @@
 package io.ashlar.controller.nodes;
 
 import io.ashlar.controller.internal.disks.DiskRegistry;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.internal.health.NodeLiveness;
@@ -74,6 +75,7 @@ public final class NodeDirectory implements NodeLiveness {
 
   /** Nodes of the records that have not spoken to this controller yet. */
   private final Set<NodeId> silentSoFar = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> awaitingInventory = ConcurrentHashMap.newKeySet();
 
   /** When nodes that this controller has never heard of count as having spoken last. */
   private volatile long findUsNanos;
@@ -327,7 +329,24 @@ public final class NodeDirectory implements NodeLiveness {
     return true;
   }
 
-  /** What this node knows of the store's age was looked at. */
+  /** The node's inventory can reveal a restore that the store's age does not. */
+  void ageCompared(NodeId id) {
+    if (silentSoFar.contains(id) && observations().awaitsFirstReport(id)) {
+      awaitingInventory.add(id);
+    } else {
+      heardOut(id);
+    }
+  }
+
+  /** The epochs of the node's replicas were compared with the records. */
+  @Internal
+  public void inventoryCompared(NodeId id) {
+    if (awaitingInventory.remove(id)) {
+      heardOut(id);
+    }
+  }
+
+  /** The node has no more evidence of a restore to give. */
   void heardOut(NodeId id) {
     silentSoFar.remove(id);
     if (silentSoFar.isEmpty()) {

@@ -108,7 +108,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
       nodes.time().report(caller, request.getClockMillis());
     }
     if (clock.heardOf(ControlMapping.age(request.getStoreAge()))) {
-      nodes.heardOut(caller);
+      nodes.ageCompared(caller);
     }
     Optional<NodeId> adopter = nodes.disks().adopterOf(caller, request.getDisks());
     if (adopter.isPresent()) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.model.Member;
 import com.google.protobuf.ByteString;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.internal.network.AdviceMapping;
@@ -104,6 +105,9 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     Speaker.requireIs(caller.node());
     requireKnown(caller);
     requireOpenable(record);
+    if (!record.membership().names(caller.instance())) {
+      requireReported(record);
+    }
     MembershipRules.refusal(caller, record.membership(), next)
         .ifPresent(
             reason -> {
@@ -146,6 +150,21 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
           "volume %s is being %s: no coordinator may work on it",
           record.id(),
           record.exists() ? "fenced" : "created or deleted");
+    }
+  }
+
+  /** A new coordinator would overwrite the promises that reveal a restored record. */
+  private void requireReported(VolumeRecord record) {
+    for (Member member : record.membership().members()) {
+      if (member.inSync()
+          && nodes.observations().awaitsFirstReport(member.node())
+          && nodes.isReachable(member.node())) {
+        throw new RefusedException(
+            Kind.UNREACHABLE,
+            "the record of volume %s is not verified yet: waiting for the replicas of node %s",
+            record.id(),
+            member.node());
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.model.Membership;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Testimony;
@@ -126,7 +127,7 @@ public final class RecordRecovery {
       cluster.volumes().swap(volume, record.withEra(era));
       return;
     }
-    Heard about = about(record.id(), heard);
+    Heard about = withoutReplaced(about(record.id(), heard), record, saved);
     switch (MembershipRecovery.recover(record.membership(), about)) {
       case Missing missing -> problems.put(record.id(), describe(record, missing.replicas()));
       case Known _ when about.copies().stream().map(Copy::node).anyMatch(saved::isUnreachable) ->
@@ -148,6 +149,24 @@ public final class RecordRecovery {
         }
       }
     }
+  }
+
+  /**
+   * A coordinator runs until it learns that a later record has ended it. Adopting its state would
+   * drop what that record requests, such as a rollback.
+   */
+  private static Heard withoutReplaced(Heard heard, VolumeRecord restored, SavedRecords saved) {
+    Optional<Membership> latest =
+        saved.newerThan(restored, heard.copies()).map(VolumeRecord::membership);
+    return new Heard(
+        heard.copies(),
+        heard.coordinators().stream()
+            .filter(running -> latest.filter(it -> hasEnded(it, running)).isEmpty())
+            .toList());
+  }
+
+  private static boolean hasEnded(Membership later, Membership running) {
+    return later.epoch() > running.epoch() && !later.coordinator().equals(running.coordinator());
   }
 
   private VolumeRecord corrected(

@@ -1,5 +1,6 @@
 package io.ashlar.controller.store;
 
+import io.ashlar.model.internal.Internal;
 import com.google.common.collect.Comparators;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.ports.Platform;
@@ -15,15 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the store grow older, and notices when it was restored from a backup, because somebody has
- * heard of a higher age. Every controller has one; they work on the same record. Safe to call from
- * any thread.
+ * Advances the metadata store's age, and starts a new era when a node proves that the store was
+ * restored from a backup. Every controller has one; they work on the same record. Thread-safe.
  */
 public final class StoreClock implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StoreClock.class);
   private static final String KEY = "age";
 
-  /** Within this time a backup may go unnoticed, since nobody can tell it from the present. */
+  /** A younger backup has the present age, and only the replicas' epochs can reveal it. */
   private static final Duration TICK = Duration.ofSeconds(10);
 
   private final Records<StoreAge> records;
@@ -48,9 +48,14 @@ public final class StoreClock implements AutoCloseable {
     return this;
   }
 
-  private void tick() {
+  /** A restored store that aged while the nodes are down would catch up with what they know. */
+  void tick() {
     try {
-      var _ = advance();
+      change(
+          stored ->
+              now.compareTo(stored) > 0
+                  ? stored.restored(now)
+                  : isWitnessed(stored) ? stored.next() : stored);
     } catch (StoreException away) {
       log.debug("store age not noted error={}", away.getMessage());
     } catch (RuntimeException failed) {
@@ -64,6 +69,12 @@ public final class StoreClock implements AutoCloseable {
   public StoreAge advance() {
     change(stored -> now.compareTo(stored) > 0 ? stored.restored(now) : stored.next());
     return now;
+  }
+
+  /** A record that was verified in this era has proved outdated. Starts the next era, once. */
+  @Internal
+  public void refute(int era) {
+    change(stored -> stored.era() > era ? stored : stored.restored(now));
   }
 
   /** Whether a node has reported this age or a higher one. */

@@ -1,7 +1,12 @@
 package io.ashlar.controller.sim;
 
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.Arguments;
+import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.state.RecoveredRollback;
@@ -191,6 +196,38 @@ final class OperationContractTest {
       return site.refusal(() -> site.services().rewinds().begin(ids, "good", safetySnapshot));
     }
 
+    /** The backup precedes the request, and is too young for the store's age to reveal it. */
+    void beginAndRestore(boolean safetySnapshot, BooleanSupplier storeFails) {
+      SimStore store = site.world.store;
+      SimStore.Backup backup = store.backup();
+      store.beforeWrite = () -> store.down |= storeFails.getAsBoolean();
+      assertThat(begin(safetySnapshot)).isEmpty();
+      await(
+          () ->
+              store.down
+                  || site.world.records().stream().allMatch(it -> Rewind.unfinished(it).isEmpty()));
+      store.beforeWrite = () -> {};
+      store.down = false;
+      site.restartController();
+      store.restoreKeepingAge(backup);
+      timeline.runUntilCalm();
+      // A rollback could have been cancelled since, so an operator confirms it.
+      site.world.records().stream().filter(RecoveredRollback::isInDoubt).forEach(this::confirm);
+    }
+
+    private void confirm(VolumeRecord volume) {
+      site.call(
+          () ->
+              site.services()
+                  .rollbacks()
+                  .rollBack(
+                      volume.id().value(),
+                      site.services()
+                          .snapshots()
+                          .require(SnapshotIds.of(volume.id(), volume.membership().rollback())),
+                      OptionalLong.empty()));
+    }
+
     void loseAMember(boolean started) {
       await(
           () ->
@@ -242,36 +279,25 @@ final class OperationContractTest {
   @Test
   void aStoreRestoreBetweenTheCommitsRewindsAll() {
     Group group = new Group();
-    SimStore store = site.world.store;
-    SimStore.Backup backup = store.backup();
-    timeline.runUntilCalm();
-    store.beforeWrite =
-        () -> store.down |= site.world.records().stream().anyMatch(Rewind::isRollingBack);
-    assertThat(group.begin(true)).isEmpty();
-    await(() -> store.down);
-    assertThat(site.world.records()).filteredOn(Rewind::isRollingBack).hasSize(1);
-    store.beforeWrite = () -> {};
-    store.down = false;
-    site.restartController();
-    store.restore(backup);
-    timeline.runUntilCalm();
-    // The first member's rollback could have been cancelled since, so an operator confirms it.
-    VolumeRecord first =
-        site.world.records().stream()
-            .filter(RecoveredRollback::isInDoubt)
-            .findFirst()
-            .orElseThrow();
-    site.call(
-        () ->
-            site.services()
-                .rollbacks()
-                .rollBack(
-                    first.id().value(),
-                    site.services()
-                        .snapshots()
-                        .require(SnapshotIds.of(first.id(), first.membership().rollback())),
-                    OptionalLong.empty()));
+    group.beginAndRestore(true, () -> site.world.records().stream().anyMatch(Rewind::isRollingBack));
     assertThat(group.volumes.stream().map(site::read)).isEqualTo(group.saved);
+  }
+
+  /** The store fails after so many changes, which is around the two commits. */
+  @ParameterizedTest
+  @MethodSource("interruptions")
+  void aStoreRestoreNearTheCommitsRewindsAllOrNone(boolean safetySnapshot, int changes) {
+    Group group = new Group();
+    SimStore store = site.world.store;
+    long end = store.changes + changes;
+    group.beginAndRestore(safetySnapshot, () -> store.changes >= end);
+    assertThat(group.volumes.stream().map(site::read).toList()).isIn(group.saved, group.latest);
+  }
+
+  static Stream<Arguments> interruptions() {
+    return IntStream.rangeClosed(10, 14)
+        .boxed()
+        .flatMap(changes -> Stream.of(arguments(true, changes), arguments(false, changes)));
   }
 
   @Test

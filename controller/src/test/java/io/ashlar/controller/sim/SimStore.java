@@ -67,6 +67,13 @@ final class SimStore {
     revision = backup.revision;
   }
 
+  /** As if the backup had been taken since the last tick of the store's age. */
+  void restoreKeepingAge(Backup backup) {
+    Entry age = data.get(Collection.CLUSTER).get("age");
+    restore(backup);
+    put(Collection.CLUSTER, age.key(), age.value());
+  }
+
   long put(Collection collection, String key, String value) {
     Entry entry = new Entry(key, value, ++revision);
     Entry old = data.get(collection).put(key, entry);

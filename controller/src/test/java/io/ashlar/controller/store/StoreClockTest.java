@@ -43,6 +43,29 @@ final class StoreClockTest {
     assertThat(new StoreClock(store).age()).isEqualTo(new StoreAge(1, 0));
   }
 
+  @Test
+  void aRestoredStoreDoesNotCatchUpWhileTheNodesAreDown() {
+    StoreClock clock = new StoreClock(store);
+    for (int i = 0; i < 9; i++) {
+      clock.tick();
+    }
+
+    assertThat(clock.heardOf(new StoreAge(0, 2))).isTrue();
+
+    assertThat(clock.age()).isEqualTo(new StoreAge(1, 0));
+  }
+
+  @Test
+  void itAgesOnceANodeKnowsItsAge() {
+    StoreClock clock = new StoreClock(store);
+    for (int i = 0; i < 3; i++) {
+      assertThat(clock.heardOf(clock.age())).isTrue();
+      clock.tick();
+    }
+
+    assertThat(clock.age()).isEqualTo(new StoreAge(0, 3));
+  }
+
   /** A backup of a store that was itself restored before. */
   @Test
   void erasNeverComeTwice() {

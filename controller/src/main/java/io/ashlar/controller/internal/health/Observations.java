@@ -255,6 +255,11 @@ public final class Observations {
     return !isFresh(node, EXPIRY) && clock.nanos() - sinceNanos < FIRST_REPORT_GRACE.toNanos();
   }
 
+  /** Whether this controller has no report of the node yet, and expects one soon. */
+  public boolean awaitsFirstReport(NodeId node) {
+    return !reports.containsKey(node) && isAwaited(node);
+  }
+
   /** Whether the node's present process has reported recently. */
   public boolean isCurrent(NodeId node) {
     return isFresh(node, EXPIRY);

@@ -1,5 +1,9 @@
 package io.ashlar.controller.internal.observe;
 
+import io.ashlar.controller.internal.health.ObservedReplica;
+import io.ashlar.model.VolumeId;
+import java.util.stream.Collectors;
+import java.util.Map;
 import io.ashlar.controller.internal.health.Inventory;
 import io.ashlar.controller.internal.health.Observations;
 import io.ashlar.controller.nodes.AgentException;
@@ -46,11 +50,31 @@ public final class ReplicaSurvey {
     try {
       List<VolumeRecord> records = cluster.volumesOn(node).stream().map(Versioned::value).toList();
       Inventory inventory = cluster.agents().inventory(node, observations.version(node));
+      compareEpochs(node, records, inventory);
       observations.update(node, status.get().record().instance(), records, inventory);
+      cluster.nodes().inventoryCompared(node);
     } catch (AgentException failed) {
       log.debug("replicas not listed node={} error={}", node, failed.getMessage());
     } finally {
       lock.unlock();
+    }
+  }
+
+  /** Includes the unchanged replicas, since it is the records that a restore changes. */
+  private void compareEpochs(NodeId node, List<VolumeRecord> records, Inventory inventory) {
+    Map<VolumeId, List<ObservedReplica>> listed =
+        inventory.replicas().stream().collect(Collectors.groupingBy(ObservedReplica::volume));
+    for (VolumeRecord record : records) {
+      List<ObservedReplica> replicas =
+          listed.getOrDefault(
+              record.id(), cluster.nodes().observations().replicasOn(node, record.id()));
+      for (ObservedReplica replica : replicas) {
+        if (replica.promisedEpoch() > record.membership().epoch()) {
+          record.membership().members().stream()
+              .filter(it -> it.node().equals(node) && it.incarnation() == replica.incarnation())
+              .forEach(it -> RestoreDetector.check(cluster, record, it, replica.promisedEpoch()));
+        }
+      }
     }
   }
 }
