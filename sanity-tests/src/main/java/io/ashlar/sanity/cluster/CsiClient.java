@@ -25,7 +25,7 @@ public final class CsiClient {
   private static final Set<Status.Code> REPEATED =
       Set.of(Status.Code.ABORTED, Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
   private static final long TRY_SECONDS = 30;
-  private static final long ALL_TRIES_SECONDS = 120;
+  private static final long ALL_TRIES_SECONDS = Long.getLong("csi.seconds", 120);
   private static final long PAUSE_MILLIS = 250;
 
   private final List<Path> sockets;

@@ -4,6 +4,7 @@ import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
 import static io.ashlar.sanity.cluster.Report.secondsSince;
 
+import java.time.Duration;
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
@@ -17,9 +18,6 @@ import java.util.SplittableRandom;
 
 /** A volume as a device under a {@link LedgerLoad}, on one node after the other. */
 final class UsedVolume {
-  /** Once nothing is wrong any more, every request has an answer by then. */
-  private static final double ANSWER_SECONDS_MAX = 60;
-
   /** Several of the controller's orphan sweeps. */
   private static final double SETTLE_SECONDS_MAX = 120;
 
@@ -34,6 +32,10 @@ final class UsedVolume {
   private final Ledger ledger;
 
   private LedgerLoad.Pace pace = LedgerLoad.Pace.BUSY;
+
+  /** Every request completes this soon after the last fault has ended. */
+  private double answerSecondsMax = 60;
+
   private String consumer;
   private LedgerLoad load;
 
@@ -74,6 +76,12 @@ final class UsedVolume {
   /** Limits its request rate from the next use on. */
   UsedVolume moderately() {
     pace = LedgerLoad.Pace.MODERATE;
+    return this;
+  }
+
+  /** For a run that shares its machine, where a daemon's restart alone can take a minute. */
+  UsedVolume withTimeout(Duration timeout) {
+    answerSecondsMax = (double) timeout.toSeconds();
     return this;
   }
 
@@ -170,12 +178,12 @@ final class UsedVolume {
    */
   void recover(boolean beginsAnew, String next) throws IOException, InterruptedException {
     for (Map.Entry<String, LedgerLoad> old : fenced.entrySet()) {
-      old.getValue().end(ANSWER_SECONDS_MAX);
+      old.getValue().end(answerSecondsMax);
       volume.unmount(old.getKey());
     }
     fenced.clear();
     if (beginsAnew) {
-      load.end(ANSWER_SECONDS_MAX);
+      load.end(answerSecondsMax);
       volume.unmount(consumer);
       volume.detach(consumer);
       use(next);
@@ -201,7 +209,7 @@ final class UsedVolume {
       if (load.error().isPresent()) {
         return false;
       }
-      if (secondsSince(started) > ANSWER_SECONDS_MAX) {
+      if (secondsSince(started) > answerSecondsMax) {
         throw new IOException(
             line("%s on %s: a request waits for %.1f s", name, consumer, load.waitingSeconds()));
       }
@@ -211,7 +219,7 @@ final class UsedVolume {
   }
 
   private void stopLoad() throws IOException, InterruptedException {
-    load.end(ANSWER_SECONDS_MAX);
+    load.end(answerSecondsMax);
     if (load.error().isPresent()) {
       throw new IOException(failure());
     }
@@ -265,7 +273,7 @@ final class UsedVolume {
   void awaitLost(int lost) throws IOException, InterruptedException {
     long started = System.nanoTime();
     while (copies.inSync(consumer) != copiesWanted - lost) {
-      if (secondsSince(started) > ANSWER_SECONDS_MAX) {
+      if (secondsSince(started) > answerSecondsMax) {
         throw new IOException(name + " still counts " + copies.inSync(consumer) + " copies");
       }
       Thread.sleep(POLL_MILLIS);

@@ -33,7 +33,6 @@ final class ModelledVolume {
   private final boolean raw;
   private final FaultTimeline faults;
   private Instant attachedAt = Instant.MIN;
-  private boolean attached;
   private byte[] content;
   private String node = "";
 
@@ -66,26 +65,17 @@ final class ModelledVolume {
     content = Arrays.copyOf(bytes, sizeBytes);
   }
 
-  synchronized void attach(String to) throws Exception {
+  void attach(String to) throws Exception {
     attachedAt = Instant.now();
     faults.retry(() -> csi.attach(to));
     faults.retry(() -> csi.mount(to));
     node = to;
-    attached = true;
   }
 
-  synchronized void detach() throws Exception {
-    attached = false;
+  void detach() throws Exception {
     faults.retry(() -> csi.unmount(node));
     faults.retry(() -> csi.detach(node));
     Files.deleteIfExists(scratch);
-  }
-
-  /** May be called from another thread. */
-  synchronized void stageAgainIfOn(String rebooted) throws Exception {
-    if (attached && node.equals(rebooted)) {
-      faults.retry(() -> csi.stage(node));
-    }
   }
 
   void move(String to) throws Exception {

@@ -3,6 +3,9 @@ package io.ashlar.sanity.faults;
 import static io.ashlar.sanity.cluster.Report.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.lang.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import io.ashlar.sanity.backup.HistoryRun;
 import io.ashlar.sanity.backup.Site;
 import io.ashlar.sanity.backup.SnapshotClient;
@@ -50,6 +53,9 @@ final class SoakTest {
   /** Idle threads end after a minute. */
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(90);
 
+  /** With this load average per core, threads wait for longer than a slow link or disk takes. */
+  private static final int OVERLOAD = 5;
+
   private record User(String name, HistoryRun history, UserLoop loop) {}
 
   private final long seed = Long.parseLong(property("seed"));
@@ -72,6 +78,7 @@ final class SoakTest {
     api = new RetryingApi(site.cluster, faults);
     problems = new Problems(api, Path.of(property("logs")));
     try (SnapshotClient metadata = new SnapshotClient(site.cluster)) {
+      Thread.ofPlatform().daemon().name("load").start(this::sampleLoad);
       if (problems.check("set-up", () -> start(target, metadata))) {
         problems.check("fault rounds", this::injectFaults);
         readAndDeleteEverything();
@@ -86,6 +93,16 @@ final class SoakTest {
     assertThat(problems.all()).as("problems of seed %d", seed).isEmpty();
   }
 
+  private void sampleLoad() {
+    OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
+    while (true) {
+      if (system.getSystemLoadAverage() > OVERLOAD * system.getAvailableProcessors()) {
+        faults.overloaded(Instant.now());
+      }
+      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(5));
+    }
+  }
+
   private void start(Path target, SnapshotClient metadata) throws Exception {
     api.await("/cluster", it -> it.path("featureLevel").asInt() >= 5);
     api.send("PUT", "/backup-targets/model", Map.of("url", "file://" + target));
@@ -98,7 +115,7 @@ final class SoakTest {
     loaded.add(new UsedVolume(site.cluster, random.split(), "three", 8, 2, Map.of()));
     loaded.add(new UsedVolume(site.cluster, random.split(), "two", 8, 1, encoded));
     for (int i = 0; i < loaded.size(); i++) {
-      loaded.get(i).moderately().use(NODES.get(i));
+      loaded.get(i).moderately().withTimeout(FaultTimeline.TIMEOUT).use(NODES.get(i));
     }
     List<String> uses =
         List.of(CsiVolume.BLOCK, CsiVolume.BLOCK, seed % 4 < 2 ? CsiVolume.EXT4 : CsiVolume.XFS);
@@ -141,11 +158,6 @@ final class SoakTest {
       faults.note("FAULTS " + strikes);
       faults.begin(Instant.now(), struck);
       rounds.round(strikes);
-      for (String node : NODES) {
-        if (struck.get(node) == Effect.POWER_LOSS) {
-          users.forEach(it -> problems.check(it.name, () -> it.history.rebooted(node)));
-        }
-      }
       // Otherwise successive rounds could starve an operation until it times out.
       UserLoop.awaitCurrentSteps(loops);
       api.await(
@@ -249,6 +261,7 @@ final class SoakTest {
 
   private static Effect effect(Fault fault) {
     return switch (fault) {
+      case STOPPED -> Effect.STOP;
       case KILLED -> Effect.KILL;
       case SWITCHED_OFF -> Effect.POWER_LOSS;
       case DISK_BROKEN -> Effect.DISK_FAILURE;

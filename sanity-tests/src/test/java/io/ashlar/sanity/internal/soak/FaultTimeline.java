@@ -38,6 +38,8 @@ public final class FaultTimeline {
   /** What a fault does besides making a machine slow or unreachable. */
   public enum Effect {
     NONE,
+    /** Whatever the daemon was waiting for seems to take as long as the fault. */
+    STOP,
     KILL,
     POWER_LOSS,
     /** The daemon is also killed, so that it uses the disk again. */
@@ -49,6 +51,7 @@ public final class FaultTimeline {
 
   private final boolean enabled;
   private final List<Round> rounds = new ArrayList<>();
+  private final List<Instant> overloads = new ArrayList<>();
   private final Set<String> rebuilt = new HashSet<>();
 
   private FaultTimeline(boolean enabled) {
@@ -80,6 +83,15 @@ public final class FaultTimeline {
   public synchronized void recovered(Instant now) {
     Round last = rounds.removeLast();
     rounds.add(new Round(last.start, now.plus(EVENT_DELAY), last.struck));
+  }
+
+  /** The host had far more runnable threads than cores in the minute before. */
+  public synchronized void overloaded(Instant now) {
+    overloads.add(now);
+  }
+
+  synchronized boolean wasOverloaded(Instant time) {
+    return overloads.stream().anyMatch(it -> Duration.between(it, time).abs().toSeconds() < 30);
   }
 
   /** A user adds a replica to this volume, which is then degraded without a fault. */

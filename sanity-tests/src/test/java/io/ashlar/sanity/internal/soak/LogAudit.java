@@ -21,6 +21,9 @@ public record LogAudit(FaultTimeline faults) {
           "Exception in"
               + " thread|java\\.lang\\.(\\w+Error|NullPointer|ClassCast|\\w*IndexOutOf)|ConcurrentModification");
 
+  /** No fault restores the metadata store. */
+  private static final String STORE_RESTORED = "the store was restored from a backup";
+
   /** Returns the first line of each kind, with their number. */
   public List<String> unexplained(String machine, List<String> log) {
     long kills =
@@ -48,18 +51,18 @@ public record LogAudit(FaultTimeline faults) {
   }
 
   private boolean isExplained(String machine, String event, String line) {
-    if (BUG.matcher(line).find()) {
+    if (BUG.matcher(line).find() || line.contains(STORE_RESTORED)) {
       return false;
     }
     Matcher entry = ENTRY.matcher(line);
     if (!entry.matches()) {
       return true;
     }
-    Map<String, Effect> struck =
-        faults.at(
-            LocalDateTime.parse(entry.group(1) + "T" + entry.group(2))
-                .atZone(ZoneId.systemDefault())
-                .toInstant());
+    Instant time =
+        LocalDateTime.parse(entry.group(1) + "T" + entry.group(2))
+            .atZone(ZoneId.systemDefault())
+            .toInstant();
+    Map<String, Effect> struck = faults.at(time);
     return switch (event) {
       case "Restored",
           "Rewound",
@@ -75,10 +78,20 @@ public record LogAudit(FaultTimeline faults) {
           "VolumeUnverified",
           "BackupDelayed",
           "RewindFailed",
-          "JobStalled" ->
+          "JobStalled",
+          "RecoveryCatalogStale" ->
           !struck.isEmpty();
       case "disk_failed" -> struck.get(machine) == Effect.DISK_FAILURE;
       case "DiskFailing", "VolumeReplicaMissing" -> struck.containsValue(Effect.DISK_FAILURE);
+      case "LinkSlow" -> !struck.isEmpty() || faults.wasOverloaded(time);
+      case "DiskSlow" -> struck.containsValue(Effect.STOP) || faults.wasOverloaded(time);
+      case "DiskStalled", "StateDirectoryUnhealthy", "BackupTargetUnhealthy" ->
+          struck.containsValue(Effect.STOP);
+      // True until the disk is mended, if it has the last in-sync replica.
+      case "VolumeDataLost" ->
+          line.contains("no in-sync replica is left")
+              && struck.containsValue(Effect.DISK_FAILURE)
+              && FaultTimeline.mayLoseLastReplica(struck);
       // A volume that is taken from a struck node leaves its mount there.
       case "VolumeDeadMount" -> !struck.isEmpty();
       case "map_damaged", "out_of_space" -> false;

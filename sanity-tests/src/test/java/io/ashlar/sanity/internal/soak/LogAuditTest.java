@@ -42,6 +42,25 @@ final class LogAuditTest {
   }
 
   @Test
+  void oneFailedDiskExplainsNeitherALossNorARestore() {
+    for (String entry :
+        List.of(
+            "WARN  Events event=VolumeDataLost no in-sync replica is left",
+            "WARN  StoreClock the store was restored from a backup")) {
+      assertThat(audit("controller", "12:00:30", entry)).hasSize(1);
+    }
+  }
+
+  @Test
+  void anOverloadedHostExplainsOnlySlowness() {
+    assertThat(audit("controller", "13:00:10", "WARN  Events event=LinkSlow")).hasSize(1);
+    faults.overloaded(
+        LocalDateTime.parse("2026-03-01T13:00").atZone(ZoneId.systemDefault()).toInstant());
+    assertThat(audit("controller", "13:00:10", "WARN  Events event=LinkSlow")).isEmpty();
+    assertThat(audit("controller", "13:00:10", "WARN  Events event=VolumeDegraded")).hasSize(1);
+  }
+
+  @Test
   void eachKillExplainsOneExit() {
     assertThat(audit.unexplained("node1", List.of(KILLED))).isEmpty();
     assertThat(audit.unexplained("node1", List.of(KILLED, KILLED))).hasSize(1);
