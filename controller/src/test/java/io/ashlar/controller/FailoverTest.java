@@ -1,6 +1,5 @@
 package io.ashlar.controller;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static io.ashlar.controller.csi.CsiRequests.delete;
 import static io.ashlar.controller.csi.CsiRequests.publish;
 import static io.ashlar.controller.csi.CsiRequests.unpublish;
@@ -8,6 +7,7 @@ import static io.ashlar.controller.csi.CsiRequests.volumeNamed;
 import static io.ashlar.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.control.v1.CompareAndSetReply;
 import io.ashlar.control.v1.CompareAndSetRequest;

@@ -3,9 +3,6 @@ package io.ashlar.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.platform.commons.support.ReflectionSupport;
-import io.ashlar.store.LogStore;
-import java.lang.reflect.Method;
 import io.ashlar.block.AlignedPool;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.CreateReplicaReply;
@@ -31,9 +28,11 @@ import io.ashlar.node.pool.internal.DiskRouter.Listed;
 import io.ashlar.protocol.Timing;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
+import io.ashlar.store.LogStore;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -47,6 +46,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
 import picocli.CommandLine;
 
 /** A node's pools as the daemon wires them, on sparse files. */
@@ -317,7 +317,8 @@ final class PoolsTest {
       RunningPool pool = life.pools.all().getFirst();
       Method fail = LogStore.class.getDeclaredMethod("fail", String.class);
       pool.await(
-          () -> ReflectionSupport.invokeMethod(fail, pool.disks().pool().stores().getFirst(), "EIO"));
+          () ->
+              ReflectionSupport.invokeMethod(fail, pool.disks().pool().stores().getFirst(), "EIO"));
 
       for (int attempt = 0; attempt < 2; attempt++) {
         assertThatThrownBy(() -> life.delete(1)).hasMessageContaining("failed");

@@ -1,6 +1,5 @@
 package io.ashlar.protocol;
 
-import java.time.Duration;
 import io.ashlar.block.BlockDevice;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.PayloadPool;
@@ -39,6 +38,7 @@ import io.ashlar.protocol.state.CoordinatorStatus;
 import io.ashlar.protocol.state.RecordClient;
 import io.ashlar.seal.BlockCipher;
 import io.ashlar.seal.VolumeKey;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

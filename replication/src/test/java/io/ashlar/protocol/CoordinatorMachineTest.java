@@ -2,7 +2,6 @@ package io.ashlar.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.model.MembershipRules;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.BlockRun;
@@ -11,6 +10,7 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
+import io.ashlar.model.MembershipRules;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;

@@ -1,6 +1,5 @@
 package io.ashlar.controller.backup;
 
-import io.ashlar.controller.reconcile.internal.MissingCoordinator;
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.BackupJob;
 import io.ashlar.control.v1.JobSpec;
@@ -16,6 +15,7 @@ import io.ashlar.controller.internal.schedule.Drills;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
+import io.ashlar.controller.reconcile.internal.MissingCoordinator;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.Attempt;

@@ -1,7 +1,6 @@
 package io.ashlar.controller.nodes;
 
 import io.ashlar.controller.internal.disks.DiskRegistry;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.internal.health.NodeLiveness;
@@ -75,6 +74,7 @@ public final class NodeDirectory implements NodeLiveness {
 
   /** Nodes of the records that have not spoken to this controller yet. */
   private final Set<NodeId> silentSoFar = ConcurrentHashMap.newKeySet();
+
   private final Set<NodeId> awaitingInventory = ConcurrentHashMap.newKeySet();
 
   /** When nodes that this controller has never heard of count as having spoken last. */

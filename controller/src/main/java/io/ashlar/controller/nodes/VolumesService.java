@@ -1,6 +1,5 @@
 package io.ashlar.controller.nodes;
 
-import io.ashlar.model.Member;
 import com.google.protobuf.ByteString;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.internal.network.AdviceMapping;
@@ -28,6 +27,7 @@ import io.ashlar.controller.store.StoreClock;
 import io.ashlar.grpc.PeerCheck;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;

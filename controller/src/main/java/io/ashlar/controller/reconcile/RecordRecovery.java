@@ -1,6 +1,5 @@
 package io.ashlar.controller.reconcile;
 
-import io.ashlar.model.Membership;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Testimony;
@@ -17,6 +16,7 @@ import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.internal.ChangeFeed;
 import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRecovery;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.MembershipRecovery.Heard;

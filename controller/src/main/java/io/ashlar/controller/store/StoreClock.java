@@ -1,6 +1,5 @@
 package io.ashlar.controller.store;
 
-import io.ashlar.model.internal.Internal;
 import com.google.common.collect.Comparators;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.ports.Platform;
@@ -8,6 +7,7 @@ import io.ashlar.controller.state.StoreAge;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,12 +1,8 @@
 package io.ashlar.controller.sim;
 
-import static org.junit.jupiter.params.provider.Arguments.arguments;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.Arguments;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.state.RecoveredRollback;
@@ -23,9 +19,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operation ends with the new data usable, or with the old data and the workload back. */
@@ -279,7 +279,8 @@ final class OperationContractTest {
   @Test
   void aStoreRestoreBetweenTheCommitsRewindsAll() {
     Group group = new Group();
-    group.beginAndRestore(true, () -> site.world.records().stream().anyMatch(Rewind::isRollingBack));
+    group.beginAndRestore(
+        true, () -> site.world.records().stream().anyMatch(Rewind::isRollingBack));
     assertThat(group.volumes.stream().map(site::read)).isEqualTo(group.saved);
   }
 

@@ -4,7 +4,6 @@ import static io.ashlar.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.TestInfo;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.control.v1.CompareAndSetRequest;
 import io.ashlar.control.v1.GetVolumeRequest;
@@ -53,6 +52,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with one volume, whose record is in memory; it comes to serve, but gets no device. */

@@ -1,6 +1,5 @@
 package io.ashlar.sanity.backup;
 
-import static io.ashlar.sanity.backup.Site.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.sanity.internal.soak.FaultTimeline;
@@ -30,7 +29,8 @@ final class HistoryBackups {
     this.random = family.random;
     keyFile =
         Files.writeString(
-            family.site.cluster.folder("key-" + family.seed), "encryption-key=" + HistoryFamily.KEY);
+            family.site.cluster.folder("key-" + family.seed),
+            "encryption-key=" + HistoryFamily.KEY);
   }
 
   int count() {

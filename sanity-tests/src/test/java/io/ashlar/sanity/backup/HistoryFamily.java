@@ -1,7 +1,6 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.backup.ModelledVolume.BLOCK;
-import static io.ashlar.sanity.backup.Site.await;
 
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
@@ -58,7 +57,8 @@ final class HistoryFamily {
   void createFirst() throws Exception {
     volumes.add(
         create(
-            request(4 * Site.MIB).putParameters("ashlar.io/encryption", Boolean.toString(encrypted)),
+            request(4 * Site.MIB)
+                .putParameters("ashlar.io/encryption", Boolean.toString(encrypted)),
             new byte[4 * Site.MIB]));
     volumes.getFirst().extendFile();
     volumes.getFirst().write(0, bytes(700));
@@ -187,8 +187,7 @@ final class HistoryFamily {
         .putParameters("ashlar.io/compression", seed % 4 < 2 ? "none" : "zstd");
   }
 
-  ModelledVolume create(CreateVolumeRequest.Builder request, byte[] content)
-      throws Exception {
+  ModelledVolume create(CreateVolumeRequest.Builder request, byte[] content) throws Exception {
     if (faults.isEnabled() && request.hasVolumeContentSource()) {
       request.putParameters("ashlar.io/clone-mode", pick(List.of("full", "linked")));
     }

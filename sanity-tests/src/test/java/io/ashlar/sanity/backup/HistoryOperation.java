@@ -1,8 +1,9 @@
 package io.ashlar.sanity.backup;
 
-
-
-/** What a {@link HistoryRun} does, with how often each occurs in a round of the model test, and of the soak test. */
+/**
+ * What a {@link HistoryRun} does, with how often each occurs in a round of the model test, and of
+ * the soak test.
+ */
 enum HistoryOperation {
   WRITE(8, 5),
   TRIM(4, 2),

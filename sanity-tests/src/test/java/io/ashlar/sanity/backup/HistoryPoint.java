@@ -1,7 +1,5 @@
 package io.ashlar.sanity.backup;
 
-
-
 /** A snapshot, a backup, or a backup tool's copy, and the bytes that it must hold. */
 final class HistoryPoint {
   final String id;

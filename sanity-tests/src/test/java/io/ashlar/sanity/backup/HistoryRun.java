@@ -1,7 +1,6 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.backup.HistoryFamily.NODES;
-import static io.ashlar.sanity.backup.ModelledVolume.BLOCK;
 import static io.ashlar.sanity.backup.Site.await;
 
 import io.ashlar.sanity.cluster.CsiVolume;
@@ -59,7 +58,8 @@ public final class HistoryRun {
     }
     if (round.isEmpty()) {
       for (HistoryOperation it : HistoryOperation.values()) {
-        round.addAll(Collections.nCopies(family.faults.isEnabled() ? it.soakWeight : it.weight, it));
+        round.addAll(
+            Collections.nCopies(family.faults.isEnabled() ? it.soakWeight : it.weight, it));
       }
       round.removeIf(it -> it == HistoryOperation.DELTA && !family.raw);
       Collections.shuffle(round, family.random);

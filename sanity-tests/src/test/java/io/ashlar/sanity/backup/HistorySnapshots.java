@@ -59,7 +59,8 @@ final class HistorySnapshots {
 
   private HistoryPoint snapshot(ModelledVolume volume) throws Exception {
     String name = family.name();
-    return new HistoryPoint(faults.call(() -> volume.csi.takeSnapshot(name)), volume, volume.content());
+    return new HistoryPoint(
+        faults.call(() -> volume.csi.takeSnapshot(name)), volume, volume.content());
   }
 
   void deleteAny() throws Exception {

@@ -4,8 +4,6 @@ import static io.ashlar.sanity.cluster.Report.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import java.lang.management.OperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
 import io.ashlar.sanity.backup.HistoryRun;
 import io.ashlar.sanity.backup.Site;
 import io.ashlar.sanity.backup.SnapshotClient;
@@ -20,6 +18,8 @@ import io.ashlar.sanity.internal.soak.ResourceUse;
 import io.ashlar.sanity.internal.soak.RetryingApi;
 import io.ashlar.sanity.internal.soak.UserLoop;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,8 @@
 package io.ashlar.controller.internal.observe;
 
-import io.ashlar.controller.internal.health.ObservedReplica;
-import io.ashlar.model.VolumeId;
-import java.util.stream.Collectors;
-import java.util.Map;
 import io.ashlar.controller.internal.health.Inventory;
 import io.ashlar.controller.internal.health.Observations;
+import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
@@ -13,9 +10,12 @@ import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,5 @@
 package io.ashlar.controller.internal.snapshot;
 
-import io.ashlar.controller.reconcile.internal.MissingCoordinator;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
@@ -8,6 +7,7 @@ import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.internal.MissingCoordinator;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;

@@ -1,9 +1,9 @@
 package io.ashlar.controller.reconcile.snapshot;
 
-import io.ashlar.controller.reconcile.internal.MissingCoordinator;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
+import io.ashlar.controller.reconcile.internal.MissingCoordinator;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;

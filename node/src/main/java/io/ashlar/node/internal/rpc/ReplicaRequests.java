@@ -128,7 +128,8 @@ final class ReplicaRequests {
   private static void delete(
       LocalReplicas.Pool pool, VolumeId volume, long incarnation, Consumer<Optional<String>> done) {
     if (pool.awaitsDisks().getAsBoolean()) {
-      done.accept(Optional.of("the disks of class " + pool.diskClass() + " are missing or have failed"));
+      done.accept(
+          Optional.of("the disks of class " + pool.diskClass() + " are missing or have failed"));
     } else if (pool.replicas()
             .replica(volume)
             .filter(it -> it.meta().incarnation() == incarnation)

@@ -8,12 +8,12 @@ import io.ashlar.cli.internal.claim.RemoteObjects;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.Kubernetes;
 import io.ashlar.cli.internal.client.binding.Document;
+import io.ashlar.cli.internal.command.Migrations;
+import io.ashlar.cli.internal.command.TerminalOperator;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.migrate.Migration;
 import io.ashlar.cli.internal.migrate.MigrationRequest;
 import io.ashlar.model.ByteSizes;
-import java.io.PrintWriter;
-import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -96,24 +96,7 @@ public final class MigrateCommand extends Verb {
               .withOperatorPaused(operatorPaused);
       outcome = rollback ? migration.rollBack() : migration.migrate(request);
     }
-    print(Document.listOfRecords(List.of(outcome)), text(outcome));
-  }
-
-  /** Does what {@code --rollback} does, and returns the text to print. */
-  public static String cancel(
-      Api api, String claim, PrintWriter notes, boolean yes, Duration timeout)
-      throws Failure, InterruptedException {
-    Kubernetes kubernetes = api.kubernetes().orElseThrow();
-    try (TerminalOperator operator = new TerminalOperator(notes, yes, timeout)) {
-      return text(
-          new Migration(
-                  new RemoteObjects(kubernetes),
-                  kubernetes.namespace(),
-                  ClaimId.parse(claim),
-                  "",
-                  operator)
-              .rollBack());
-    }
+    print(Document.listOfRecords(List.of(outcome)), Migrations.text(outcome));
   }
 
   /** Rounded up to whole mebibytes. */
@@ -124,31 +107,5 @@ public final class MigrateCommand extends Verb {
     long mebibytes = Math.ceilDiv(ByteSizes.parse(size), 1 << 20);
     require(mebibytes > 0, "--size must be positive");
     return mebibytes % 1024 == 0 ? mebibytes / 1024 + "Gi" : mebibytes + "Mi";
-  }
-
-  private static String text(Migration.Outcome outcome) {
-    String wayBack =
-        outcome.retainedVolume().isEmpty()
-            ? ""
-            : "The old volume, %4$s, is kept. To return to it: kubectl ashlar migrate %1$s"
-                + " --rollback\n";
-    String template =
-        switch (outcome.result()) {
-          case UNCHANGED ->
-              "Claim %1$s is already in the Ashlar class %2$s. --storage-class names another.\n"
-                  + wayBack;
-          case COPIED ->
-              "Claim %1$s is still on its old volume. Repeat the command without --copy-only to"
-                  + " finish.\n";
-          case MIGRATED ->
-              "Claim %1$s is now on volume %3$s. Set storageClassName to %2$s in its manifest.\n"
-                  + wayBack;
-          case CANCELLED -> "The migration of claim %1$s is cancelled, and its copy is deleted.\n";
-          case REVERTED ->
-              "Claim %1$s is on volume %3$s again. Volume %4$s is kept, with what was written to"
-                  + " it.\n";
-        };
-    return template.formatted(
-        outcome.claim(), outcome.storageClass(), outcome.volume(), outcome.retainedVolume());
   }
 }

@@ -6,9 +6,9 @@ import io.ashlar.cli.internal.client.generated.Operation;
 import io.ashlar.cli.internal.client.generated.OperationList;
 import io.ashlar.cli.internal.client.generated.OperationState;
 import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.command.Migrations;
 import io.ashlar.cli.internal.command.OperationWait;
 import io.ashlar.cli.internal.command.Verb;
-import io.ashlar.cli.internal.command.migrate.MigrateCommand;
 import io.ashlar.cli.internal.view.OperationView;
 import io.ashlar.cli.internal.view.View;
 import picocli.CommandLine.Command;
@@ -109,7 +109,7 @@ public final class OperationCommands {
         Operation migration = api.call(Operations.getOperation(id));
         if (migration.state().is(OperationState.RUNNING)) {
           String claim = migration.volumes().getFirst().name();
-          out().print(MigrateCommand.cancel(api, claim, notes(), yes, timeout()));
+          out().print(Migrations.cancel(api, claim, notes(), yes, timeout()));
           return;
         }
       }

@@ -1,16 +1,15 @@
-package io.ashlar.cli.internal.command.migrate;
+package io.ashlar.cli.internal.command;
 
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.claim.Pending;
-import io.ashlar.cli.internal.command.Confirmation;
 import io.ashlar.cli.internal.migrate.Migration;
 import io.ashlar.cli.internal.view.ProgressLine;
 import java.io.PrintWriter;
 import java.time.Duration;
 
 /** Asks questions, shows progress and keeps the timeout of a migration. */
-final class TerminalOperator implements Migration.Operator, AutoCloseable {
+public final class TerminalOperator implements Migration.Operator, AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(500);
 
   private final PrintWriter notes;
@@ -19,7 +18,7 @@ final class TerminalOperator implements Migration.Operator, AutoCloseable {
   private ProgressLine line;
   private long lastProgressNanos = System.nanoTime();
 
-  TerminalOperator(PrintWriter notes, boolean confirmed, Duration timeout) {
+  public TerminalOperator(PrintWriter notes, boolean confirmed, Duration timeout) {
     this.notes = notes;
     this.confirmed = confirmed;
     this.timeout = timeout;
