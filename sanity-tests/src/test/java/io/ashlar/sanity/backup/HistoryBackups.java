@@ -16,7 +16,6 @@ import java.util.Random;
 /** The backups of one {@link HistoryRun}, in the target "model", and their restores. */
 final class HistoryBackups {
   private final HistoryFamily family;
-  private final FaultTimeline faults;
   private final RetryingApi api;
   private final Random random;
   private final Path keyFile;
@@ -24,7 +23,6 @@ final class HistoryBackups {
 
   HistoryBackups(HistoryFamily family) throws IOException {
     this.family = family;
-    this.faults = family.faults;
     this.api = family.api;
     this.random = family.random;
     keyFile =
