@@ -1,8 +1,6 @@
 package io.ashlar.sanity.backup;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.sanity.internal.soak.FaultTimeline;
 import io.ashlar.sanity.internal.soak.RetryingApi;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  *
  * @param all the backups in all targets, of any claim
  * @param restored ids of the backups from which existing volumes of the same claim were restored
+ * @param targets the names of the repository that the claim restores from
  * @param pending whether the claim exists, so that the user chooses by labelling it
  */
 record ClaimChoice(
@@ -30,13 +31,10 @@ record ClaimChoice(
     ClaimHistory history,
     List<BackupRecord> all,
     Set<String> restored,
+    Set<String> targets,
     boolean pending) {
   private static final int OPTIONS_SHOWN = 4;
   private static final Predicate<RestorePoint> LASTING = it -> !it.isTemporary();
-
-  ClaimChoice(ClaimName claim, ClaimHistory history, List<BackupRecord> all, Set<String> restored) {
-    this(claim, history, all, restored, true);
-  }
 
   /**
    * Empty only if the claim has no data anywhere.
@@ -57,17 +55,35 @@ record ClaimChoice(
     return heads.stream().findFirst().map(this::newestOf);
   }
 
-  /** The same, if it needs no backup from outside these targets. */
-  Optional<RestorePoint> newestIn(Set<String> targets) {
+  /** The same, if it needs no backup from outside the claim's target. */
+  Optional<RestorePoint> newestInTarget() {
     Optional<RestorePoint> newest = newest();
     Optional<BackupRecord> elsewhere =
-        newest.flatMap(RestorePoint::backup).filter(it -> targets.stream().noneMatch(it::isIn));
+        newest.flatMap(RestorePoint::backup).filter(it -> !isInTarget(it));
     if (elsewhere.isPresent()) {
       throw undecided(
           "its newest backup is in another target, '%s'".formatted(elsewhere.get().target()),
-          it -> targets.stream().anyMatch(it::isIn));
+          this::isInTarget);
     }
     return newest;
+  }
+
+  private boolean isInTarget(BackupRecord backup) {
+    return targets.stream().anyMatch(backup::isIn);
+  }
+
+  /** The other targets may be lost, so this is always among the choices. Prefers this cluster's. */
+  private Optional<RestorePoint> fallbackInTarget(List<Branch> branches) {
+    return Stream.concat(branches.stream().filter(history::isOwn), branches.stream())
+        .flatMap(
+            branch ->
+                branch
+                    .newest(
+                        point ->
+                            point.backup().filter(it -> it.good() && isInTarget(it)).isPresent()
+                                && !branch.isDiscarded(point))
+                    .stream())
+        .findFirst();
   }
 
   /**
@@ -232,7 +248,10 @@ record ClaimChoice(
         why,
         claim.namespace(),
         claim.name(),
-        options.stream().map(this::option).collect(Collectors.joining()),
+        Stream.concat(options.stream(), fallbackInTarget(branches).stream())
+            .distinct()
+            .map(this::option)
+            .collect(Collectors.joining()),
         VolumeParameter.RESTORE_FROM.key(),
         claim);
   }

@@ -134,7 +134,7 @@ public record ClaimRestores(
     }
     String name = from.target();
     TargetRecord target = awaitListing(name, request, deadline);
-    ClaimChoice choice = choice(name, request);
+    ClaimChoice choice = choice(name, namesOf(target), request);
     if (from.point().isEmpty()) {
       requireRecorded(choice);
     }
@@ -144,7 +144,7 @@ public record ClaimRestores(
     Optional<RestorePoint> chosen =
         overwritten.isPresent()
             ? Optional.empty()
-            : from.point().map(choice::chosen).or(() -> choice.newestIn(namesOf(target)));
+            : from.point().map(choice::chosen).or(choice::newestInTarget);
     if (chosen.isEmpty() && !target.message().isEmpty()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -228,7 +228,7 @@ public record ClaimRestores(
   }
 
   /** From consistent reads. */
-  private ClaimChoice choice(String target, VolumeRequest request) {
+  private ClaimChoice choice(String target, Set<String> aliases, VolumeRequest request) {
     String claim = claimOf(request).toString();
     List<Versioned<BackupRecord>> backups = backupsSeenFrom(target, request);
     List<VolumeRecord> volumes =
@@ -243,7 +243,9 @@ public record ClaimRestores(
             volumes,
             backups.stream().filter(it -> Histories.claimOf(it.value()).equals(claim)).toList()),
         backups.stream().map(Versioned::value).toList(),
-        restoredBackups());
+        restoredBackups(),
+        aliases,
+        true);
   }
 
   /** After a loss of the metadata store, the disks have newer data than any backup. */

@@ -71,6 +71,7 @@ public record NamespacePlanner(
                     backups.getOrDefault(claim, List.of())),
                 all,
                 restored,
+                Set.of(request.target()),
                 false);
         if (isSelected(choice, request)) {
           steps.add(step(choice, request));

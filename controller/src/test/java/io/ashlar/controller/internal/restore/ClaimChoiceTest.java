@@ -73,7 +73,7 @@ final class ClaimChoiceTest {
                     .filter(it -> Histories.claimOf(it).equals(claim.toString()))
                     .map(it -> new Versioned<>(it.id(), it, 1))
                     .toList());
-    return new ClaimChoice(claim, history, all, restored);
+    return new ClaimChoice(claim, history, all, restored, Set.of("target"), true);
   }
 
   private BackupRecord backUpIn(Lineage lineage, String role, long atMillis, int volume) {
@@ -120,6 +120,17 @@ final class ClaimChoiceTest {
     assertThat(choice("a", "production").history().newestBackup()).isEmpty();
     all.remove(real);
     assertThatThrownBy(choice("a", "production")::newest).hasMessageContaining("forked");
+  }
+
+  @Test
+  void aForkAlsoOffersABackupInTheClaimsTarget() {
+    BackupRecord reachable = backUpIn(Lineage.root("production"), "", 1, 1);
+    backUpIn(after(reachable, "rehearsal", "production"), "", 2, 3);
+    BackupRecord newer = backUpIn(Lineage.root("production"), "", 3, 1);
+    all.set(all.indexOf(newer), BackupRecord.discovered("lost", newer.manifest()));
+    assertThatThrownBy(choice("a", "production")::newestInTarget)
+        .hasMessageContainingAll(
+            "forked", "restore-point=" + newer.id(), "restore-point=" + reachable.id());
   }
 
   @Test
