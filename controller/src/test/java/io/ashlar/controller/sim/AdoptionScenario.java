@@ -71,6 +71,7 @@ final class AdoptionScenario {
     timeline.runUntilCalm();
     IntStream.range(0, 6).forEach(_ -> users.create());
     world.claims.forEach(it -> it.replicas = Math.min(it.replicas, world.nodes.size() - 1));
+    world.claims.getFirst().replicas = 0; // only an adoption can save this volume
     for (int episode = 0; episode < EPISODES; episode++) {
       timeline.runUntilCalm();
       world.claims.forEach(claim -> claim.wantsPod = world.random.nextInt(3) > 0);

@@ -69,6 +69,8 @@ final class DeclaredEpisode {
   private VolumeId create(String claim) {
     VolumeId volume = site.create(claim, ModelSite.GIB, Duration.ofDays(9));
     site.workloads.bind(claim, volume);
+    // The provisioner names the claim in its request, but this volume is bound afterwards.
+    site.await("a volume's claim", () -> site.record(volume).spec().claim().isPresent());
     return volume;
   }
 
