@@ -185,7 +185,7 @@ public final class ApiServer implements AutoCloseable {
         new HistoryResource(context, new Schedules(backups)),
         new SchedulesResource(new Schedules(backups)),
         new RestoresResource(context, new Restores(backups)),
-        new MirrorsResource(new Restores(backups).mirrors()),
+        new MirrorsResource(new Restores(backups)),
         new RestorePlansResource(context, new Restores(backups)),
         new FilesResource(new Backups(backups)),
         new ImagesResource(context, new Images(backups)));

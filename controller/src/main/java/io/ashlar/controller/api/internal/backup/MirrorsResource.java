@@ -2,6 +2,7 @@ package io.ashlar.controller.api.internal.backup;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
@@ -15,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** {@code /mirrors}. */
-public record MirrorsResource(Mirrors mirrors) implements Resource {
+public record MirrorsResource(Restores restores) implements Resource {
   private record Page(List<MirrorJson> items, String next) {}
 
   private record MirrorJson(
@@ -90,16 +91,16 @@ public record MirrorsResource(Mirrors mirrors) implements Resource {
         exchange,
         200,
         Json.TYPE,
-        new Page(mirrors.list().stream().map(MirrorJson::of).toList(), ""));
+        new Page(restores.mirrors().list().stream().map(MirrorJson::of).toList(), ""));
   }
 
   private void get(Context exchange) {
-    respond(exchange, mirrors.get(exchange.pathParam("name")));
+    respond(exchange, restores.mirrors().get(exchange.pathParam("name")));
   }
 
   private void put(Context exchange) {
     respond(
-        exchange, mirrors.put(exchange.pathParam("name"), Json.read(exchange, MirrorSpec.class)));
+        exchange, restores.mirrors().put(exchange.pathParam("name"), Json.read(exchange, MirrorSpec.class)));
   }
 
   private void promote(Context exchange) {
@@ -109,17 +110,17 @@ public record MirrorsResource(Mirrors mirrors) implements Resource {
         wanted.now()
             ? MirrorSpec.NOW
             : wanted.switchover() ? MirrorSpec.SWITCHOVER : MirrorSpec.LATEST;
-    respond(exchange, mirrors.promote(exchange.pathParam("name"), how, wanted.partial()));
+    respond(exchange, restores.mirrors().promote(exchange.pathParam("name"), how, wanted.partial()));
   }
 
   private void demote(Context exchange) {
     respond(
         exchange,
-        mirrors.demote(exchange.pathParam("name"), Json.read(exchange, Demotion.class).resync()));
+        restores.mirrors().demote(exchange.pathParam("name"), Json.read(exchange, Demotion.class).resync()));
   }
 
   private void delete(Context exchange) {
-    mirrors.delete(exchange.pathParam("name"));
+    restores.mirrors().delete(exchange.pathParam("name"));
     exchange.status(204);
   }
 
