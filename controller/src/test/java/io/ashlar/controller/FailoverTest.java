@@ -70,14 +70,13 @@ final class FailoverTest {
 
   private CompareAndSetReply swap(
       FakeNode node, CoordinatorRef caller, long revision, Membership next) {
-    return node.volumes()
-        .compareAndSet(
-            CompareAndSetRequest.newBuilder()
-                .setVolumeId(id)
-                .setExpectedRevision(revision)
-                .setCaller(caller)
-                .setMembership(next)
-                .build());
+    return node.compareAndSet(
+        CompareAndSetRequest.newBuilder()
+            .setVolumeId(id)
+            .setExpectedRevision(revision)
+            .setCaller(caller)
+            .setMembership(next)
+            .build());
   }
 
   private VolumeView openOn(FakeNode node, long instance) {

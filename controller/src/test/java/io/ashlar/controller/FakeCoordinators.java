@@ -101,8 +101,7 @@ final class FakeCoordinators {
       VolumeView now =
           node.volumes().get(GetVolumeRequest.newBuilder().setVolumeId(volume).build());
       swapped =
-          node.volumes()
-              .compareAndSet(
+          node.compareAndSet(
                   CompareAndSetRequest.newBuilder()
                       .setVolumeId(volume)
                       .setExpectedRevision(now.getRevision())

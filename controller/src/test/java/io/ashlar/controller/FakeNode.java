@@ -2,6 +2,8 @@ package io.ashlar.controller;
 
 import io.ashlar.control.v1.CloseCoordinatorReply;
 import io.ashlar.control.v1.CloseCoordinatorRequest;
+import io.ashlar.control.v1.CompareAndSetReply;
+import io.ashlar.control.v1.CompareAndSetRequest;
 import io.ashlar.control.v1.CreateReplicaReply;
 import io.ashlar.control.v1.CreateReplicaRequest;
 import io.ashlar.control.v1.DeleteReplicaReply;
@@ -60,6 +62,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -198,6 +201,22 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
 
   public VolumesGrpc.VolumesBlockingStub volumes() {
     return VolumesGrpc.newBlockingStub(controller).withDeadlineAfter(10, TimeUnit.SECONDS);
+  }
+
+  /** Retries, as a coordinator does, while the controller awaits a node's first inventory. */
+  public CompareAndSetReply compareAndSet(CompareAndSetRequest request) {
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    while (true) {
+      try {
+        return volumes().compareAndSet(request);
+      } catch (StatusRuntimeException refused) {
+        if (!refused.getMessage().contains("waiting for the replicas of node")
+            || System.nanoTime() > end) {
+          throw refused;
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+      }
+    }
   }
 
   /** Silent and deaf, as when its link is cut; or back. */

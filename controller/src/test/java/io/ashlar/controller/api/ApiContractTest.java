@@ -539,14 +539,13 @@ final class ApiContractTest {
     Membership.Builder next = view.getMembership().toBuilder().setCoordinator(self);
     change.accept(next);
     CompareAndSetReply reply =
-        node.volumes()
-            .compareAndSet(
-                CompareAndSetRequest.newBuilder()
-                    .setVolumeId(view.getVolumeId())
-                    .setExpectedRevision(view.getRevision())
-                    .setCaller(self)
-                    .setMembership(next)
-                    .build());
+        node.compareAndSet(
+            CompareAndSetRequest.newBuilder()
+                .setVolumeId(view.getVolumeId())
+                .setExpectedRevision(view.getRevision())
+                .setCaller(self)
+                .setMembership(next)
+                .build());
     assertThat(reply.getSwapped()).isTrue();
     return reply.getVolume();
   }

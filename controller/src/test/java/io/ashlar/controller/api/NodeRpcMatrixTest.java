@@ -321,17 +321,16 @@ final class NodeRpcMatrixTest {
             .setStateDirId(node.stateDirId())
             .setInstance(1)
             .build();
-    return node.volumes()
-        .compareAndSet(
-            CompareAndSetRequest.newBuilder()
-                .setVolumeId(view.getVolumeId())
-                .setExpectedRevision(view.getRevision())
-                .setCaller(self)
-                .setMembership(
-                    view.getMembership().toBuilder()
-                        .setCoordinator(self)
-                        .setEpoch(view.getMembership().getEpoch() + 1))
-                .build());
+    return node.compareAndSet(
+        CompareAndSetRequest.newBuilder()
+            .setVolumeId(view.getVolumeId())
+            .setExpectedRevision(view.getRevision())
+            .setCaller(self)
+            .setMembership(
+                view.getMembership().toBuilder()
+                    .setCoordinator(self)
+                    .setEpoch(view.getMembership().getEpoch() + 1))
+            .build());
   }
 
   @Test

@@ -229,11 +229,13 @@ final class OperationContractTest {
     }
 
     void loseAMember(boolean started) {
+      site.world.slow.add(World.Work.JOBS); // or a rollback can start and end within one round
       await(
           () ->
               Rewind.isRollingBack(site.record(volumes.getLast()))
                   && site.record(volumes.getLast()).membership().canCancelRollback() != started);
       lose(2);
+      site.world.slow.clear();
       timeline.run(Duration.ofMinutes(7));
       assertThat(site.reports("OperationStalled", volumes.getFirst())).isTrue();
       assertThat(tokens().getFirst()).isEqualTo(saved.getFirst());

@@ -2,12 +2,11 @@ package io.ashlar.controller.api.internal.backup;
 
 import static io.ashlar.model.Invariants.require;
 
-import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.internal.mirror.MirrorStatus;
-import io.ashlar.controller.internal.mirror.Mirrors;
 import io.ashlar.controller.state.backup.internal.MirrorRecord;
 import io.ashlar.controller.state.backup.internal.MirrorSpec;
 import io.javalin.http.Context;
@@ -100,7 +99,8 @@ public record MirrorsResource(Restores restores) implements Resource {
 
   private void put(Context exchange) {
     respond(
-        exchange, restores.mirrors().put(exchange.pathParam("name"), Json.read(exchange, MirrorSpec.class)));
+        exchange,
+        restores.mirrors().put(exchange.pathParam("name"), Json.read(exchange, MirrorSpec.class)));
   }
 
   private void promote(Context exchange) {
@@ -110,13 +110,16 @@ public record MirrorsResource(Restores restores) implements Resource {
         wanted.now()
             ? MirrorSpec.NOW
             : wanted.switchover() ? MirrorSpec.SWITCHOVER : MirrorSpec.LATEST;
-    respond(exchange, restores.mirrors().promote(exchange.pathParam("name"), how, wanted.partial()));
+    respond(
+        exchange, restores.mirrors().promote(exchange.pathParam("name"), how, wanted.partial()));
   }
 
   private void demote(Context exchange) {
     respond(
         exchange,
-        restores.mirrors().demote(exchange.pathParam("name"), Json.read(exchange, Demotion.class).resync()));
+        restores
+            .mirrors()
+            .demote(exchange.pathParam("name"), Json.read(exchange, Demotion.class).resync()));
   }
 
   private void delete(Context exchange) {
