@@ -93,7 +93,8 @@ final class NodeRpcMatrixTest {
           "PowerLoss",
           "FileSystemStats",
           "NodeStats",
-          "Catalog");
+          "Catalog",
+          "DiskAdoption");
 
   @TempDir static Path folder;
   private static SecuredCluster api;

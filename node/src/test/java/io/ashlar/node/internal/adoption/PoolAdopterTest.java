@@ -94,7 +94,8 @@ final class PoolAdopterTest {
     pool = open("c", "new");
     requireBothReplicas();
 
-    request.getDisksBuilder(0).setDurableLsn(request.getDisks(0).getDurableLsn() + 1);
+    // Closing the pool may have logged a few records after the reported position.
+    request.getDisksBuilder(0).setDurableLsn(request.getDisks(0).getDurableLsn() + 1_000);
     assertThat(adopt(request).getReason()).as("the old node wrote again").contains("outdated");
   }
 
