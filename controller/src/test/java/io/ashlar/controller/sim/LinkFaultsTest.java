@@ -6,6 +6,7 @@ import io.ashlar.controller.SimController;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -24,6 +25,10 @@ final class LinkFaultsTest {
   void start() {
     IntStream.range(0, 3).forEach(_ -> addNode());
     timeline.run(Duration.ofMinutes(1));
+    pass(30);
+    assertThat(world.controllers.any().cluster().volumes().allows(Feature.LINK_REPORTS))
+        .as("the coordinator gets advice from its start")
+        .isTrue();
     claim.wantsPod = true;
     world.claims.add(claim);
     pass(30);
