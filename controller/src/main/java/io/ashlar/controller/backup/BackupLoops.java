@@ -1,5 +1,6 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.controller.backup.internal.BackupSnapshots;
 import io.ashlar.controller.internal.mirror.MirrorMetrics;
 import io.ashlar.controller.internal.mirror.MirrorReconciler;
 import io.ashlar.controller.internal.repository.TargetSync;

@@ -6,6 +6,7 @@ import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
+import io.ashlar.controller.backup.internal.BackupSnapshots;
 import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.internal.location.Locations;
 import io.ashlar.controller.internal.repository.DamageMarks;

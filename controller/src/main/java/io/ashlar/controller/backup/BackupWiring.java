@@ -1,5 +1,6 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.controller.backup.internal.BackupSnapshots;
 import io.ashlar.controller.internal.mirror.MirrorClaims;
 import io.ashlar.controller.internal.mirror.MirrorFailover;
 import io.ashlar.controller.internal.mirror.MirrorFollower;
@@ -13,6 +14,7 @@ import io.ashlar.controller.internal.restore.ClaimRestores;
 import io.ashlar.controller.internal.restore.NamespacePlanner;
 import io.ashlar.controller.internal.restore.RestoreReconciler;
 import io.ashlar.controller.internal.restore.RestoreToClaim;
+import io.ashlar.controller.internal.restore.SnapshotBackups;
 import io.ashlar.controller.internal.rewind.RollbackRunner;
 import io.ashlar.controller.internal.schedule.DrillRunner;
 import io.ashlar.controller.internal.schedule.Drills;

@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.controller.backup.internal.Manifests;
 import io.ashlar.controller.backup.internal.PointFiles;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.request.VolumeRecords;
@@ -239,7 +240,8 @@ public record Backups(BackupContext context) {
                     .in(Phase.RUNNING, draft));
   }
 
-  static void requireSame(BackupRecord backup, String volumeId, String target) {
+  @Internal
+  public static void requireSame(BackupRecord backup, String volumeId, String target) {
     if (!backup.volumeId().equals(volumeId) || !backup.target().equals(target)) {
       throw new RefusedException(
           Kind.CONFLICT,

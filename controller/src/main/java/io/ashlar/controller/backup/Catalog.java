@@ -185,7 +185,8 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** What the volume's next backup builds on. */
-  Optional<BackupRecord> base(String volumeId, String target) {
+  @Internal
+  public Optional<BackupRecord> base(String volumeId, String target) {
     return newest(volumeId, target, it -> it.good() && it.base() && it.target().equals(target));
   }
 

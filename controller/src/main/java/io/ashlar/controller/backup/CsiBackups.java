@@ -3,6 +3,7 @@ package io.ashlar.controller.backup;
 import com.google.protobuf.Timestamp;
 import io.ashlar.controller.csi.BackupHandler;
 import io.ashlar.controller.csi.internal.CsiCalls;
+import io.ashlar.controller.internal.restore.SnapshotBackups;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.BackupRecord.Phase;

@@ -13,6 +13,7 @@ import io.ashlar.backup.VolumeSink;
 import io.ashlar.control.v1.ImageChunk;
 import io.ashlar.control.v1.ReadImageReply;
 import io.ashlar.control.v1.ReadImageRequest;
+import io.ashlar.controller.backup.internal.Manifests;
 import io.ashlar.controller.csi.Snapshots;
 import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;

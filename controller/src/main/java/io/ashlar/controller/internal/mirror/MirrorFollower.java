@@ -1,8 +1,8 @@
 package io.ashlar.controller.internal.mirror;
 
 import io.ashlar.backup.internal.Lineage;
-import io.ashlar.controller.backup.BackupSnapshots;
 import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.backup.internal.BackupSnapshots;
 import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.internal.standby.Standby;
 import io.ashlar.controller.internal.standby.Switchovers;

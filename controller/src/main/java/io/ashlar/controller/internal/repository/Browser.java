@@ -6,7 +6,7 @@ import io.ashlar.control.v1.ReadFilesReply;
 import io.ashlar.control.v1.ReadFilesRequest;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Catalog;
-import io.ashlar.controller.backup.Manifests;
+import io.ashlar.controller.backup.internal.Manifests;
 import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.backup.internal.PointFiles;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;

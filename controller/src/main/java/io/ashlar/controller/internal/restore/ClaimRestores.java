@@ -3,7 +3,6 @@ package io.ashlar.controller.internal.restore;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.backup.Catalog;
-import io.ashlar.controller.backup.SnapshotBackups;
 import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.internal.health.UnrecordedReplicas;

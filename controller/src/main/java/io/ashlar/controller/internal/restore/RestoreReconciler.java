@@ -2,11 +2,11 @@ package io.ashlar.controller.internal.restore;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobStatus;
-import io.ashlar.controller.backup.BackupSnapshots;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.backup.internal.BackupSnapshots;
 import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.repository.TargetCredentials;

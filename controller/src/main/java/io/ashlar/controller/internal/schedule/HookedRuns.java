@@ -1,9 +1,9 @@
 package io.ashlar.controller.internal.schedule;
 
-import io.ashlar.controller.backup.BackupSnapshots;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.backup.internal.BackupSnapshots;
 import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.state.RefusedException;

@@ -2,7 +2,7 @@ package io.ashlar.controller.internal.standby;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.Catalog;
-import io.ashlar.controller.backup.Manifests;
+import io.ashlar.controller.backup.internal.Manifests;
 import io.ashlar.controller.internal.history.Branch;
 import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.history.Histories;

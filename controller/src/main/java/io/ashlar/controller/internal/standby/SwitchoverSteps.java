@@ -1,8 +1,8 @@
 package io.ashlar.controller.internal.standby;
 
-import io.ashlar.controller.backup.BackupSnapshots;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.backup.internal.BackupSnapshots;
 import io.ashlar.controller.internal.restore.RestoreReconciler;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;

@@ -1,7 +1,11 @@
-package io.ashlar.controller.backup;
+package io.ashlar.controller.internal.restore;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobStatus;
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
@@ -41,7 +45,7 @@ public record SnapshotBackups(
     Targets targets) {
   private static final Duration POLL = Duration.ofMillis(500);
 
-  BackupRecord create(String name, String volumeId, String target, Deadline deadline) {
+  public BackupRecord create(String name, String volumeId, String target, Deadline deadline) {
     BackupRecord begun =
         catalog
             .backups
@@ -80,7 +84,7 @@ public record SnapshotBackups(
         .getFirst();
   }
 
-  Optional<BackupRecord> find(String id) {
+  public Optional<BackupRecord> find(String id) {
     return catalog
         .byId(id)
         .map(Versioned::value)
@@ -88,7 +92,7 @@ public record SnapshotBackups(
   }
 
   /** In a read-only target the backup stays: an error would block the VolumeSnapshot's deletion. */
-  void delete(String id) {
+  public void delete(String id) {
     catalog
         .byId(id)
         .map(Versioned::value)

@@ -1,4 +1,4 @@
-package io.ashlar.controller.backup;
+package io.ashlar.controller.backup.internal;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.internal.tenancy.VolumeShape;
@@ -51,7 +51,7 @@ public final class Manifests {
         spec.claimMetadata());
   }
 
-  static Manifest.Point untaken(VolumeRecord volume, long nowMillis) {
+  public static Manifest.Point untaken(VolumeRecord volume, long nowMillis) {
     return new Manifest.Point(
         0,
         0,

@@ -1,6 +1,7 @@
-package io.ashlar.controller.backup;
+package io.ashlar.controller.backup.internal;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.internal.history.DeletionGate;
 import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.request.Deadline;
@@ -53,7 +54,7 @@ public final class BackupSnapshots {
   /** Bounds the syncs and store writes when many schedules fall due together. */
   private final Semaphore taking = new Semaphore(4, true);
 
-  BackupSnapshots(
+  public BackupSnapshots(
       Cluster cluster,
       Catalog catalog,
       VolumeRecords records,
@@ -129,7 +130,7 @@ public final class BackupSnapshots {
                     .map(it -> Manifests.point(volume, it)));
   }
 
-  List<VolumeSnapshot> unneeded(VolumeRecord volume) {
+  public List<VolumeSnapshot> unneeded(VolumeRecord volume) {
     List<VolumeSnapshot> ours =
         volume.snapshots().all().stream()
             .filter(it -> !it.hidden() && OURS.matcher(originalName(volume, it)).matches())
@@ -179,7 +180,7 @@ public final class BackupSnapshots {
         : snapshot.name();
   }
 
-  void release(VolumeRecord volume) {
+  public void release(VolumeRecord volume) {
     List<VolumeSnapshot> unneeded = unneeded(volume);
     if (unneeded.isEmpty()) {
       return;
