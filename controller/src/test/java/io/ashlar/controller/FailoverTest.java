@@ -79,18 +79,22 @@ final class FailoverTest {
             .build());
   }
 
-  private VolumeView openOn(FakeNode node, long instance) {
+  private CompareAndSetRequest opening(FakeNode node, long instance) {
     VolumeView before = view();
     CoordinatorRef caller = caller(node, instance);
-    CompareAndSetReply reply =
-        swap(
-            node,
-            caller,
-            before.getRevision(),
+    return CompareAndSetRequest.newBuilder()
+        .setVolumeId(id)
+        .setExpectedRevision(before.getRevision())
+        .setCaller(caller)
+        .setMembership(
             before.getMembership().toBuilder()
                 .setCoordinator(caller)
-                .setEpoch(before.getMembership().getEpoch() + 1)
-                .build());
+                .setEpoch(before.getMembership().getEpoch() + 1))
+        .build();
+  }
+
+  private VolumeView openOn(FakeNode node, long instance) {
+    CompareAndSetReply reply = node.compareAndSet(opening(node, instance));
     assertThat(reply.getSwapped()).isTrue();
     return reply.getVolume();
   }
@@ -284,11 +288,16 @@ final class FailoverTest {
             });
     cluster.startController();
     await(() -> catchThrowable(this::view) == null);
+    CompareAndSetRequest opening = opening(cluster.node(1), 5);
 
-    assertThatThrownBy(() -> openOn(cluster.node(1), 5))
-        .hasMessageContaining("waiting for the replicas of node node-3");
+    // The refusal names another node until that one has reported.
+    await(
+        () ->
+            catchThrowable(() -> cluster.node(1).volumes().compareAndSet(opening))
+                .getMessage()
+                .contains("waiting for the replicas of node node-3"));
     cluster.node(3).hook(_ -> {});
-    await(() -> catchThrowable(() -> openOn(cluster.node(1), 5)) == null);
+    openOn(cluster.node(1), 5);
   }
 
   @Test
