@@ -3,6 +3,7 @@ package io.ashlar.controller.sim;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.node.AdoptionService;
+import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.status.Action;
 import io.ashlar.controller.internal.status.Finding;
@@ -13,6 +14,7 @@ import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -177,11 +179,7 @@ final class Administrator {
               () ->
                   site.operations()
                       .find(words.getFirst(), OperationService.Visibility.ALL)
-                      .ifPresent(
-                          it ->
-                              site.operations()
-                                  .cancel(
-                                      it, words.contains("--force"), site.services().deadline()));
+                      .ifPresent(it -> cancel(it, words.contains("--force")));
           case TRASH_PURGE -> () -> giveUp(warnedAbout(action));
           case VOLUME_ACKNOWLEDGE_LOSS -> () -> client().acknowledgeLoss(warnedAbout(action));
           case VOLUME_DELETE -> () -> deleteLost(warnedAbout(action));
@@ -205,6 +203,20 @@ final class Administrator {
           action.command(),
           refused.getMessage());
     }
+  }
+
+  private void cancel(Operation operation, boolean force) {
+    site.operations().cancel(operation, force, site.services().deadline());
+    boolean reversed =
+        operation.kind() == Operation.Kind.REWIND
+            && site.find(new VolumeId(operation.volumes().getFirst().id()))
+                .flatMap(VolumeRecord::rewind)
+                .filter(it -> it.failure().equals(Rewind.CANCELLED))
+                .isPresent();
+    Violation.require(
+        !(reversed && operation.rollsBack() && !operation.status().cancellable()),
+        "a rewind that can be reversed is cancelled only by force: %s",
+        operation);
   }
 
   private Backups backups() {
