@@ -190,6 +190,21 @@ test("a standby is created and promoted, and a demotion is cancelled", async ({ 
   ]);
 });
 
+test("a mirror is failed over, and made a standby", async ({ page }) => {
+  const changes = await open(page, "backups");
+  await button(page, "Fail over").click();
+  await page.getByLabel("Mode").selectOption("now");
+  await screenshot(page, "action-fail-over");
+  await confirm(page);
+  await button(page, "Make standby").click();
+  await page.getByLabel("The other cluster has failed over").check();
+  await confirm(page);
+  expect(changes).toEqual([
+    'POST /mirrors/shop/promote {"now":true,"switchover":false,"partial":false}',
+    'POST /mirrors/shop/demote {"resync":true}',
+  ]);
+});
+
 test("a namespace is restored only by a current plan without open decisions", async ({ page }) => {
   const claims = ["backup", "trash", "keep", "blocked"].map((action, index) => ({
     name: `db-${index}`,

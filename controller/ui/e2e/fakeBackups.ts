@@ -52,6 +52,18 @@ export const BACKUP_LISTS: Record<string, object[]> = {
       message: "",
     } satisfies Schemas["Schedule"],
   ],
+  "/mirrors": [
+    {
+      name: "shop",
+      spec: { target: "offsite", namespace: "shop", role: "standby" },
+      state: "standby",
+      dataAt: createdAt,
+      lagSeconds: 600,
+      stuck: true,
+      message: "its target 'offsite' is unavailable: connection refused",
+      volumes: [{ member: "data", volumeId: "vol-pvc-0", volumeName: "mirror.shop.data.0", backup: "backup-1" }],
+    } satisfies Schemas["Mirror"],
+  ],
   "/restores": [
     {
       ...transfer,

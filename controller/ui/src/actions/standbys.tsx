@@ -9,7 +9,7 @@ import { displayName } from "../model/volumes";
 import { ActionButton, ActionDialog } from "./ActionDialog";
 import { Field, KeySecretField, Select } from "./Fields";
 
-const MODES = {
+export const MODES = {
   latest: "Apply the newest backup first",
   switchover: "Planned switchover: the source is demoted",
   now: "At once: the target is unreachable",

@@ -87,6 +87,7 @@ export const useBackups = () => useList<Backup>("/backups");
 export const useBackup = (id: string) => useObject<Backup>(path`/backups/${id}`);
 export const useBackupTargets = () => useList<Schemas["BackupTarget"]>("/backup-targets");
 export const useSchedules = () => useList<Schemas["Schedule"]>("/schedules");
+export const useMirrors = () => useList<Schemas["Mirror"]>("/mirrors");
 export const useRestores = () => useList<Schemas["Restore"]>("/restores");
 export const useOperations = () => useObject<Schemas["OperationList"]>("/operations?all=true");
 export const useTrash = () => useList<Schemas["TrashedVolume"]>("/trash");

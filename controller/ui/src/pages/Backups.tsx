@@ -9,6 +9,7 @@ import { Badge } from "../components/Badge";
 import { TransferProgress } from "../components/Bars";
 import { SearchBox } from "../components/Filters";
 import { Loaded } from "../components/Loaded";
+import { Mirrors } from "../components/Mirrors";
 import { Empty, Page } from "../components/Page";
 import { type Column, Table } from "../components/Table";
 import { backupCondition, backupSource } from "../model/backups";
@@ -110,6 +111,7 @@ export function Backups() {
           <Schedules />
         </div>
       )}
+      {!tenant && <Mirrors />}
       <Restores />
       <Loaded query={useBackups()}>
         {(backups) =>
