@@ -56,6 +56,18 @@ function statusWith(commands: string[]) {
 
 /** The command, its button, the expected request, and the text to confirm with. */
 const REMEDIES: [string, string, string, string?][] = [
+  [
+    "backup create again --volume vol-a --target far",
+    "Back up again",
+    'POST /backups {"name":"again","target":"far","volumes":["vol-a"]}',
+  ],
+  ["backup delete bak", "Delete backup", "DELETE /backups/bak", "nightly"],
+  ["backup verify bak", "Verify backup", "POST /backups/bak/verify"],
+  ["disk drain --node n d1", "Drain disk", 'PATCH /nodes/n/disks/d1 {"draining":true}'],
+  ["disk remove --node n d1", "Remove disk", "DELETE /nodes/n/disks/d1", "remove"],
+  ["node adopt n --on m", "Adopt the disks of n", 'POST /nodes/n/adoption {"node":"m"}', "n"],
+  ["schedule delete s", "Remove schedule", "DELETE /schedules/s"],
+  ["schedule retry s", "Retry schedule", "POST /schedules/s/retry"],
   ["cluster recover", "Recover volumes", 'POST /recovery {"volumes":["vol-a"]}'],
   ["node delete n", "Remove n", "DELETE /nodes/n", "n"],
   ["node drain n", "Drain n", 'PATCH /nodes/n {"scheduling":"draining"}'],
@@ -78,6 +90,9 @@ test("each remedy's button does what its command does", async ({ page }) => {
         { id: "vol-b", state: "at-risk", detail: "" },
       ],
     },
+    "/backup-targets": { items: ["near", "far"].map((name) => ({ name, spec: {} })) },
+    "/backups/bak": { id: "bak", name: "nightly", target: "far", volumeName: "a", claim: "" },
+    "/disks": { items: [{ id: "d1", node: "n", path: "/dev/sda", state: "failed" }] },
     "/nodes/n": node("n"),
     "/operations/op": { id: "op", kind: "rollback" },
     "/trash/vol-a": { id: "vol-a", name: "a", snapshots: 1 },

@@ -1,38 +1,14 @@
 // Runs against the real cluster that WebUiTest in sanity-tests sets up.
-import { execFile, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync } from "node:fs";
-import { promisify } from "node:util";
 import { expect, type Page } from "@playwright/test";
 import { button, navigate, region, screenshot, submit, test } from "./fixtures";
+import { ashlar, cluster, openVolume, SLOW, setting, signIn } from "./realCluster";
 
 const MARKUP = "<img src=x onerror=alert(1)>";
-const SLOW = { timeout: 90_000 };
 
 test.use({ baseURL: process.env.ASHLAR_URL, ignoreHTTPSErrors: true });
-
-function setting(name: string): string {
-  const value = process.env[name];
-  if (!value) throw new Error(`${name} is not set. Run this test with: deploy/dev/verify web-ui`);
-  return value;
-}
-
-const cluster = (...words: string[]) =>
-  promisify(execFile)("../../deploy/dev/cluster", [...words, "--dir", setting("ASHLAR_DEV_DIR")]);
-
-const ashlar = (...words: string[]) => promisify(execFile)("../../deploy/launch", words);
-
-async function signIn(page: Page, token = setting("ADMIN_TOKEN")) {
-  await page.goto("/");
-  await page.getByLabel("Token").fill(token);
-  await button(page, "Sign in").click();
-}
-
-async function openVolume(page: Page, name: string) {
-  await navigate(page, "Volumes");
-  await page.getByRole("table").getByRole("link", { name, exact: true }).click();
-  await expect(page.getByRole("heading", { level: 1 })).toHaveText(name);
-}
 
 async function takeSnapshot(page: Page, name: string) {
   await button(page, "Take snapshot").click();

@@ -12,7 +12,7 @@ import { Check, Field, KeySecretField, Select } from "./Fields";
 import { NameField } from "./NameField";
 
 /** The form field "target", with the writable targets. */
-export function useTargetField() {
+export function useTargetField(preferred?: string) {
   const query = useBackupTargets();
   const targets = query.data?.filter((target) => !target.spec.readOnly) ?? [];
   const targetField = (
@@ -25,7 +25,9 @@ export function useTargetField() {
             Target
             <select name="target">
               {targets.map(({ name }) => (
-                <option key={name}>{name}</option>
+                <option key={name} selected={name === preferred || undefined}>
+                  {name}
+                </option>
               ))}
             </select>
           </label>
@@ -36,8 +38,8 @@ export function useTargetField() {
   return { targetField, noTarget: targets.length === 0 };
 }
 
-export function BackUp({ volume }: { volume: Volume }) {
-  const { targetField, noTarget } = useTargetField();
+export function BackUp({ volume, name, target }: { volume: Volume; name?: string; target?: string }) {
+  const { targetField, noTarget } = useTargetField(target);
   const run = async (field: (name: string) => string) => {
     const backup: Schemas["NewBackup"] = { name: field("name"), target: field("target"), volumes: [volume.id] };
     await requireUnused("/backups", backup.name);
@@ -47,7 +49,7 @@ export function BackUp({ volume }: { volume: Volume }) {
   };
   return (
     <ActionDialog title={`Back up ${displayName(volume)}`} verb="Back up" disabled={noTarget} run={run}>
-      <NameField suggestion={suggestName(volume, timestamp(new Date()))} />
+      <NameField suggestion={name ?? suggestName(volume, timestamp(new Date()))} />
       {targetField}
     </ActionDialog>
   );

@@ -44,7 +44,7 @@ export function AddDisk({ node, diskClass, device }: { node: string; diskClass?:
   );
 }
 
-function DrainDisk({ disk, draining }: { disk: Disk; draining: boolean }) {
+export function DrainDisk({ disk, draining }: { disk: Disk; draining: boolean }) {
   const run = async () => {
     await change("PATCH", path`/nodes/${disk.node}/disks/${disk.id}`, { draining } satisfies Schemas["DiskChange"]);
     return `${draining ? "Draining" : "Using"} ${disk.path}`;
@@ -64,7 +64,7 @@ function DrainDisk({ disk, draining }: { disk: Disk; draining: boolean }) {
   );
 }
 
-function RemoveDisk({ disk }: { disk: Disk }) {
+export function RemoveDisk({ disk }: { disk: Disk }) {
   const drained = disk.state === "drained";
   const run = async () => {
     await change("DELETE", path`/nodes/${disk.node}/disks/${disk.id}`);

@@ -1,23 +1,48 @@
 import type { VNode } from "preact";
-import { get, path } from "../api/client";
-import type { Node, Operation, Schemas, Trashed, Volume } from "../api/types";
+import { get, list, path } from "../api/client";
+import type { Backup, Disk, Node, Operation, Schemas, Trashed, Volume } from "../api/types";
 import { Command } from "../components/Command";
 import { ActionButton } from "./ActionDialog";
-import { AddDisk } from "./disks";
+import { BackUp, DeleteBackup, VerifyBackup } from "./backups";
+import { AddDisk, DrainDisk, RemoveDisk } from "./disks";
 import { AdoptDisks, ChangeScheduling, RemoveNode } from "./nodes";
 import { CancelOperation } from "./operations";
 import { AcknowledgeLoss, RecoverRecords, RepeatRollback, Salvage } from "./recovery";
+import { DeleteSchedule, RetrySchedule } from "./schedules";
 import { PurgeTrashed } from "./trash";
 import { DeleteVolume } from "./volumes";
 
 type Action = Schemas["FindingAction"];
+
+async function findDisk(node: string, id?: string): Promise<Disk> {
+  const disk = (await list<Disk>("/disks", { node })).find((each) => each.id === id);
+  if (!disk) throw new Error(`Node ${node} does not report the disk ${id}`);
+  return disk;
+}
 
 /** The button's label and dialog. The verbs are those of the controller's Action.Verb. */
 function remedyFor({ verb, arguments: words, warning }: Action): [string, () => Promise<VNode>] | undefined {
   const [id = "", second = ""] = words;
   const option = (name: string) => words.find((_, index) => words[index - 1] === name) ?? "";
   const volume = () => get<Volume>(path`/volumes/${id}`);
+  const backup = () => get<Backup>(path`/backups/${id}`);
+  const disk = () => findDisk(option("--node"), words.at(-1));
   switch (verb) {
+    case "backup create":
+      return [
+        "Back up again",
+        async () => (
+          <BackUp
+            volume={await get<Volume>(path`/volumes/${option("--volume")}`)}
+            name={id}
+            target={option("--target")}
+          />
+        ),
+      ];
+    case "backup delete":
+      return ["Delete backup", async () => <DeleteBackup backup={await backup()} />];
+    case "backup verify":
+      return ["Verify backup", async () => <VerifyBackup backup={await backup()} />];
     case "cluster recover":
       return ["Recover volumes", async () => <RecoverRecords />];
     case "disk add":
@@ -25,6 +50,10 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
         `Add a disk to ${option("--node")}`,
         async () => <AddDisk node={option("--node")} diskClass={option("--class")} />,
       ];
+    case "disk drain":
+      return ["Drain disk", async () => <DrainDisk disk={await disk()} draining />];
+    case "disk remove":
+      return ["Remove disk", async () => <RemoveDisk disk={await disk()} />];
     case "node adopt":
       return [`Adopt the disks of ${id}`, async () => <AdoptDisks from={id} to={option("--on")} />];
     case "node delete":
@@ -43,6 +72,10 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
           />
         ),
       ];
+    case "schedule delete":
+      return ["Remove schedule", async () => <DeleteSchedule name={id} />];
+    case "schedule retry":
+      return ["Retry schedule", async () => <RetrySchedule name={id} />];
     case "trash purge":
       return [
         "Purge",

@@ -99,3 +99,15 @@ export function DeleteSchedule({ name }: { name: string }) {
     </ActionDialog>
   );
 }
+
+export function RetrySchedule({ name }: { name: string }) {
+  const run = async () => {
+    await change("POST", path`/schedules/${name}/retry`);
+    return `Repeating the last run of ${name}`;
+  };
+  return (
+    <ActionDialog title={`Retry ${name}`} verb="Retry" run={run}>
+      <p>The schedule takes the snapshots and backups that its last run missed.</p>
+    </ActionDialog>
+  );
+}

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sets up a real cluster, on which Chromium runs controller/ui/e2e/cluster.spec.ts. */
+/** Sets up real clusters, on which Chromium runs the tests in controller/ui/e2e. */
 @Tag("server")
 final class WebUiTest {
   private static final String API = "127.0.0.1:7436";
@@ -34,7 +34,10 @@ final class WebUiTest {
         enableHttps(cluster);
         createVolumes(cluster);
         CsiVolume ledger = createOverwrittenVolume(cluster);
-        assertThat(runBrowser(cluster)).as("exit code of Playwright").isZero();
+        // The node that the test restarts resyncs slowly enough for its progress to be seen.
+        assertThat(runBrowser(cluster, "cluster.spec", "--resync-rate=1M"))
+            .as("exit code of Playwright")
+            .isZero();
         assertThat(use(cluster, ledger, "head -c 4 \"$0\""))
             .as("rewound and restored")
             .isEqualTo("good");
@@ -45,6 +48,52 @@ final class WebUiTest {
         cluster.keepLogs(top.resolve("target/web-ui-logs"));
       }
     }
+  }
+
+  @Test
+  void anAdministratorRecoversWithoutATerminal() throws Exception {
+    try (DevCluster cluster =
+        DevCluster.up(top, folder.resolve("c"), 3, "--tls", "--frail-disks")) {
+      try {
+        enableHttps(cluster);
+        var _ = SampleVolumes.on(cluster);
+        Path files = createLedgerAndLoseAFile(cluster);
+        // Only a write reveals that a disk has failed.
+        Process writer =
+            new ProcessBuilder(
+                    cluster.execCommand(
+                        "node1",
+                        List.of(
+                            "sh",
+                            "-ec",
+                            "while sleep 1; do date >>\"$0\"/journal; sync \"$0\"/journal; done",
+                            files.toString())))
+                .inheritIO()
+                .start();
+
+        assertThat(runBrowser(cluster, "recovery.spec", "")).as("exit code of Playwright").isZero();
+
+        assertThat(writer.isAlive()).as("the writer has seen no error").isTrue();
+      } finally {
+        cluster.keepLogs(top.resolve("target/web-ui-logs/recovery"));
+      }
+    }
+  }
+
+  /** Returns where node1 has mounted the volume. */
+  private Path createLedgerAndLoseAFile(DevCluster cluster) throws Exception {
+    CsiVolume ledger = CsiVolume.create(cluster, "ledger", 64 * MIB, 2, CsiVolume.EXT4);
+    ledger.attach("node1");
+    ledger.mount("node1");
+    Path files = ledger.target("node1");
+    Path report = files.resolve("reports/march.csv");
+    cluster.exec("node1", "mkdir", report.getParent().toString());
+    cluster.exec("node1", "sh", "-c", "printf revenue,42 >\"$0\"", report.toString());
+    String url = "file://" + Files.createDirectory(folder.resolve("c/backups"));
+    cluster.cli(top, "backup", "target", "set", "nfs", url);
+    cluster.cli(top, "backup", "create", "yesterday", "--volume", "ledger", "--target", "nfs");
+    cluster.exec("node1", "rm", report.toString());
+    return files;
   }
 
   private void enableHttps(DevCluster cluster) throws Exception {
@@ -126,7 +175,7 @@ final class WebUiTest {
    * The browser shares the controller's network namespace, from which only the cluster is
    * reachable.
    */
-  private int runBrowser(DevCluster cluster) throws Exception {
+  private int runBrowser(DevCluster cluster, String spec, String nodeFlags) throws Exception {
     ProcessBuilder playwright =
         new ProcessBuilder(
             "nsenter",
@@ -134,7 +183,7 @@ final class WebUiTest {
             "--target=" + cluster.daemon("controller"),
             "node_modules/.bin/playwright",
             "test",
-            "cluster.spec",
+            spec,
             "--max-failures=3",
             "--global-timeout=600000");
     playwright
@@ -153,8 +202,7 @@ final class WebUiTest {
                 viewerToken,
                 "TENANT_TOKEN",
                 tenantToken));
-    // The node that the test restarts resyncs slowly enough for its progress to be seen.
-    playwright.environment().put("ASHLAR_NODE_FLAGS", "--resync-rate=1M");
+    playwright.environment().put("ASHLAR_NODE_FLAGS", nodeFlags);
     return playwright
         .directory(top.resolve("controller/ui").toFile())
         .inheritIO()
