@@ -25,6 +25,7 @@ import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -249,7 +250,7 @@ final class Application {
         pod.pinned =
             world.nodes.values().stream()
                 .filter(it -> it.up && it.of(volume.id()).isEmpty())
-                .findFirst();
+                .min(Comparator.comparingLong(ModelNode::usedBytes));
       }
     }
     site.workloads.restart(volume.id());

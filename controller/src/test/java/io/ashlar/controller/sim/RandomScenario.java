@@ -1,5 +1,6 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.Exclusion;
@@ -239,7 +240,11 @@ final class RandomScenario {
   /** After one cancellation in a healthy cluster, verbs and faults overlap at random. */
   private void operate() {
     Application app = beginApplication();
-    driverOf(app).startAndCancel(Coverage.kindToCancel(seed));
+    Operation.Kind cancelled = Coverage.kindToCancel(seed);
+    if (cancelled == Operation.Kind.MOVE) {
+      administrator.addNode(); // no replica follows its pod into a pool that is three quarters full
+    }
+    driverOf(app).startAndCancel(cancelled);
     if (world.pick(kinds) == Fault.STORE_RESTORE) {
       startVerbs(app);
       var _ = faults.start(Fault.STORE_RESTORE, app.focus());
