@@ -7,7 +7,7 @@ import { BackUp, DeleteBackup, VerifyBackup } from "./backups";
 import { AddDisk, DrainDisk, RemoveDisk } from "./disks";
 import { AdoptDisks, ChangeScheduling, RemoveNode } from "./nodes";
 import { CancelOperation } from "./operations";
-import { AcknowledgeLoss, RecoverRecords, RepeatRollback, Salvage } from "./recovery";
+import { AcknowledgeLoss, ForceDetach, RecoverRecords, RepeatRollback, Salvage } from "./recovery";
 import { DeleteSchedule, RetrySchedule } from "./schedules";
 import { PurgeTrashed } from "./trash";
 import { DeleteVolume } from "./volumes";
@@ -87,6 +87,8 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
       return ["Acknowledge loss", async () => <AcknowledgeLoss volume={await volume()} />];
     case "volume delete":
       return ["Delete volume", async () => <DeleteVolume volume={await volume()} warning={warning} />];
+    case "volume detach":
+      return ["Detach", async () => <ForceDetach volume={await volume()} node={option("--node")} />];
     case "volume promote":
       return ["Salvage", async () => <Salvage volume={await volume()} suggested={second} />];
     case "volume rollback":

@@ -16,6 +16,7 @@ import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
  */
 final class Administrator {
   private static final int TURNS_MAX = 40;
+  private static final String DELETE_NODE = "kubectl delete node ";
   private static final Set<FindingCode> LOSSES =
       EnumSet.of(
           FindingCode.DATA_LOST,
@@ -97,6 +99,9 @@ final class Administrator {
       List<Runnable> choices = new ArrayList<>();
       for (Finding finding : findings) {
         finding.actions().forEach(it -> choices.add(() -> carryOut(it)));
+        if (finding.command().startsWith(DELETE_NODE)) {
+          choices.add(() -> deleteNodeObject(finding.command().substring(DELETE_NODE.length())));
+        }
         if (NEED_A_NODE.contains(finding.kind()) && world.nodes.size() < 12) {
           choices.add(this::addNode);
         }
@@ -112,6 +117,19 @@ final class Administrator {
     ModelNode node = world.addNode("zone" + world.random.nextInt(3), ModelSite.POOL_BYTES);
     timeline.note("nodes_supplied", node);
     world.records().forEach(it -> node.addPool(it.spec().diskClass(), ModelSite.POOL_BYTES));
+  }
+
+  private void deleteNodeObject(String name) {
+    timeline.note("node_objects_deleted", name);
+    Optional.ofNullable(world.nodes.get(new NodeId(name))).ifPresent(world::deleteNode);
+  }
+
+  /** The controller may have forgotten the node since it gave the advice. */
+  private void deleteNode(String name) {
+    if (world.store.entries(ClusterStore.Collection.NODES).containsKey(name)) {
+      site.services().nodes().delete(name);
+    }
+    deleteNodeObject(name);
   }
 
   private void carryOut(Action action) {
@@ -161,12 +179,7 @@ final class Administrator {
               () ->
                   new AdoptionService(world.controllers.any().cluster())
                       .adopt(new NodeId(words.getFirst()), new NodeId(words.getLast()));
-          case NODE_DELETE ->
-              () -> {
-                site.services().nodes().delete(words.getFirst());
-                Optional.ofNullable(world.nodes.get(new NodeId(words.getFirst())))
-                    .ifPresent(world::deleteNode);
-              };
+          case NODE_DELETE -> () -> deleteNode(words.getFirst());
           case NODE_DRAIN ->
               () ->
                   site.services()
@@ -183,6 +196,8 @@ final class Administrator {
           case TRASH_PURGE -> () -> giveUp(warnedAbout(action));
           case VOLUME_ACKNOWLEDGE_LOSS -> () -> client().acknowledgeLoss(warnedAbout(action));
           case VOLUME_DELETE -> () -> deleteLost(warnedAbout(action));
+          case VOLUME_DETACH ->
+              () -> client().unpublish(warnedAbout(action), new NodeId(words.get(2)));
           case VOLUME_PROMOTE -> () -> promote(warnedAbout(action), new NodeId(words.get(1)));
           case VOLUME_ROLLBACK ->
               () ->

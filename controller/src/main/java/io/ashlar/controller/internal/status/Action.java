@@ -27,6 +27,7 @@ public record Action(Verb verb, List<String> arguments, String warning) {
     TRASH_PURGE,
     VOLUME_ACKNOWLEDGE_LOSS,
     VOLUME_DELETE,
+    VOLUME_DETACH,
     VOLUME_PROMOTE,
     VOLUME_ROLLBACK;
 

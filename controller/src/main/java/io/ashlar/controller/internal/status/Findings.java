@@ -81,17 +81,8 @@ final class Findings {
                 Action.Verb.CLUSTER_RECOVER.with()));
   }
 
-  static List<Finding> ofNode(NodeStatus node, boolean hasVolumes) {
+  static List<Finding> ofReachableNode(NodeStatus node) {
     NodeId id = node.id();
-    if (!node.reachable()) {
-      return List.of(
-          new Finding(
-              Severity.WARNING,
-              FindingCode.NODE_UNREACHABLE,
-              "Node %s is unreachable.".formatted(id),
-              "Check the machine, its network and its node daemon. If it is gone for good:",
-              (hasVolumes ? Action.Verb.NODE_DRAIN : Action.Verb.NODE_DELETE).with(id)));
-    }
     List<Finding> findings = new ArrayList<>();
     node.record().pools().forEach(pool -> ofPool(id, pool).ifPresent(findings::add));
     if (node.record().scheduling() != Scheduling.ACTIVE) {

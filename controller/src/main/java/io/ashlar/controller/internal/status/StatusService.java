@@ -14,6 +14,7 @@ import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.model.NodeId;
 import java.time.Instant;
@@ -213,6 +214,15 @@ public final class StatusService {
     return causes;
   }
 
+  private List<Finding> findingsOf(NodeStatus node) {
+    if (node.reachable()) {
+      return Findings.ofReachableNode(node);
+    }
+    List<VolumeRecord> volumes =
+        cluster.volumesOn(node.id()).stream().map(Versioned::value).toList();
+    return List.of(UnreachableNodeFindings.of(node, volumes, lookups.get()::isManagedByKubernetes));
+  }
+
   private List<Finding> findings(
       List<VolumeRecord> records,
       List<VolumeFindings.Volume> volumes,
@@ -237,8 +247,7 @@ public final class StatusService {
     all.addAll(AdoptionFindings.of(cluster.nodes(), records, name));
     nodes.stream()
         .filter(node -> !explained.test(node.id()))
-        .forEach(
-            node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
+        .forEach(node -> all.addAll(findingsOf(node)));
     all.addAll(network.all());
     all.addAll(OperationFindings.of(stalled.get()));
     sources.forEach(it -> all.addAll(it.get()));

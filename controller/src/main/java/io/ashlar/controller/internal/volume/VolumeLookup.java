@@ -39,6 +39,11 @@ public final class VolumeLookup {
     return claim.map(it -> new ClaimName(it.namespace(), it.name()));
   }
 
+  /** Whether Kubernetes attaches and detaches the volume. */
+  public boolean isManagedByKubernetes(VolumeRecord volume) {
+    return claims.isPresent() && claim(volume).isPresent();
+  }
+
   public String displayName(VolumeRecord volume) {
     return claim(volume).map(ClaimName::toString).orElse(volume.spec().name());
   }

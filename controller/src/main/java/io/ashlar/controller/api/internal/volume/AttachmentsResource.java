@@ -126,7 +126,7 @@ public final class AttachmentsResource implements Resource {
     VolumeLookup lookup = context.lookup();
     VolumeRecord volume = lookup.require(exchange.pathParam("volume")).value();
     AuditLog.noteVolume(exchange, volume.id().value());
-    if (context.claims().isPresent() && lookup.claim(volume).isPresent()) {
+    if (lookup.isManagedByKubernetes(volume)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "Kubernetes manages the attachment of claim %s; start or stop its pod instead",
