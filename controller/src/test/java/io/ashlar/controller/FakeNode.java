@@ -85,6 +85,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
   private final Optional<Tls> tls;
   private final Server server;
   private final FakeMover mover = new FakeMover();
+  private volatile long poolBytes = POOL_BYTES;
   private volatile int featureLevel;
 
   /** Further topology for the next registration. */
@@ -253,12 +254,15 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
             .register(request);
   }
 
-  private static Pool pool() {
-    return Pool.newBuilder()
-        .setName("default")
-        .setTotalBytes(POOL_BYTES)
-        .setFreeBytes(POOL_BYTES)
-        .build();
+  /** Reports its pool without a size, as a daemon does while it replays the log; or with it. */
+  public void opening(boolean opening) {
+    poolBytes = opening ? 0 : POOL_BYTES;
+    register();
+  }
+
+  private Pool pool() {
+    long bytes = poolBytes;
+    return Pool.newBuilder().setName("default").setTotalBytes(bytes).setFreeBytes(bytes).build();
   }
 
   private void beat() {

@@ -3,6 +3,7 @@ package io.ashlar.controller.placement;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Internal;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -22,6 +23,12 @@ public record Candidate(NodeStatus node, long provisionedBytes, int copies) {
     return node.record().pools().stream()
         .filter(pool -> !pool.failed())
         .max(Comparator.comparingLong(PoolState::freeBytes));
+  }
+
+  /** A daemon that starts reports its pool without a size until it has replayed the log. */
+  @Internal
+  public boolean isOpeningPool() {
+    return pool().filter(pool -> pool.totalBytes() == 0).isPresent();
   }
 
   public String zone() {

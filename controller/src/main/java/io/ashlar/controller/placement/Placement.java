@@ -22,6 +22,7 @@ public final class Placement {
   private static final String UNREACHABLE = "unreachable";
   private static final String CUT_OFF = "cut off from the storage network, or unreliably linked";
   private static final String STALLED = "a disk hangs";
+  private static final String OPENING = "is still opening its disks";
 
   private final SpacePolicy space;
   private final List<PlacementFilter> filters;
@@ -34,7 +35,7 @@ public final class Placement {
     /** How many might take a copy once they are heard of again. */
     public long unreachable() {
       return rejected.values().stream()
-          .filter(Set.of(UNREACHABLE, CUT_OFF, STALLED)::contains)
+          .filter(Set.of(UNREACHABLE, CUT_OFF, STALLED, OPENING)::contains)
           .count();
     }
 
@@ -58,6 +59,7 @@ public final class Placement {
             new PlacementFilter("one-copy-per-node", Placement::holdsCopy),
             new PlacementFilter("not-excluded", Placement::excluded),
             new PlacementFilter("storage", Placement::noPool),
+            new PlacementFilter("opened", (_, it) -> reject(it.isOpeningPool(), OPENING)),
             new PlacementFilter("over-provisioning", this::overProvisioned));
   }
 

@@ -151,7 +151,10 @@ public record Capacity(long availableBytes, long volumeBytesMax) {
     return bytes / Blocks.BLOCK_BYTES * Blocks.BLOCK_BYTES;
   }
 
-  /** The nodes with a replica of the volume whose overprovisioning limit forbids this growth. */
+  /**
+   * The nodes with a replica of the volume whose overprovisioning limit forbids this growth. A pool
+   * of unknown size forbids nothing, because its node may stay down.
+   */
   static List<NodeId> nodesLackingHeadroom(Cluster cluster, VolumeRecord record, long moreBytes) {
     Map<String, List<NodeId>> holders =
         record.replicas().stream()
@@ -165,7 +168,7 @@ public record Capacity(long availableBytes, long volumeBytesMax) {
             inClass ->
                 candidates(cluster, inClass.getKey()).stream()
                     .filter(it -> inClass.getValue().contains(it.id())))
-        .filter(candidate -> candidate.pool().isPresent())
+        .filter(candidate -> candidate.pool().isPresent() && !candidate.isOpeningPool())
         .filter(candidate -> cluster.placement().space().headroomBytes(candidate) < moreBytes)
         .map(Candidate::id)
         .distinct()
