@@ -222,7 +222,8 @@ public final class ReplaceReconciler {
         return write(incoming.get(), next);
       }
     }
-    Optional<String> waiting = holds.release(volume.value());
+    Optional<String> waiting =
+        rebindIfUnbound(volume.value(), state).or(() -> holds.release(volume.value()));
     if (waiting.isPresent()) {
       return VolumeHolds.waitFor(waiting.get());
     }
@@ -253,6 +254,17 @@ public final class ReplaceReconciler {
       }
     }
     return Step.AGAIN;
+  }
+
+  /**
+   * A recovered record may predate a switch that has already removed the claim's PersistentVolume.
+   */
+  private Optional<String> rebindIfUnbound(VolumeRecord volume, Replacement state) {
+    ClaimTemplate claim = state.before().claim();
+    return state.failure().equals(Replacement.STORE_RESTORED)
+            && claims.volumeOf(claim.namespace(), claim.name()).isEmpty()
+        ? claims.rebind(state.reversed(), volume.spec().sizeBytes(), stalePodsOf(state))
+        : Optional.empty();
   }
 
   /** A cancelled download is deleted. A failed one stays, so that the next attempt resumes it. */

@@ -24,6 +24,8 @@ public record Replacement(
     @StoredAs("after") ClaimTemplate after,
     @StoredAs("failure") String failure) {
 
+  public static final String STORE_RESTORED = "the metadata store was restored";
+
   /** In this order. A failure skips to RELEASING; one in SWITCHING first reverses the switch. */
   public enum Phase {
     WAITING,
@@ -46,9 +48,7 @@ public record Replacement(
   /** After a metadata recovery: the user may have cancelled it since. */
   public static VolumeRecord recovered(VolumeRecord volume) {
     return volume.withReplacement(
-        volume
-            .replacement()
-            .map(it -> it.precedesSwitch() ? it.failed("the metadata store was restored") : it));
+        volume.replacement().map(it -> it.precedesSwitch() ? it.failed(STORE_RESTORED) : it));
   }
 
   public boolean displaces(VolumeRecord volume) {
