@@ -213,6 +213,7 @@ final class BackupReconciler {
     cluster
         .volume(volume.id())
         .filter(it -> it.value().membership().attachment().isEmpty())
+        .filter(it -> !it.value().snapshots().deletionUntold())
         .ifPresent(
             it ->
                 cluster
