@@ -138,6 +138,7 @@ final class HistorySnapshots {
   /** As a backup tool does: copies only the listed blocks, and then deletes its snapshot. */
   void copyChanges(ModelledVolume volume) throws Exception {
     HistoryPoint now = snapshot(volume);
+    toolCopies.keySet().retainAll(family.volumes); // each entry holds two copies of the data
     HistoryPoint base = toolCopies.put(volume, now);
     byte[] copy = Arrays.copyOf(base == null ? new byte[0] : base.content, now.content.length);
     for (BlockMetadata range :

@@ -27,7 +27,7 @@ public final class Problems {
     try {
       work.run();
       return true;
-    } catch (Exception | AssertionError failed) {
+    } catch (Exception | Error failed) {
       save(logs.resolve("problem-" + add(what + ": " + failed)), failed);
       return false;
     }
