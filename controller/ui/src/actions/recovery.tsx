@@ -65,6 +65,19 @@ export function ForceDetach({ volume, node }: { volume: Volume; node: string }) 
   );
 }
 
+export function ForcePromotion({ volume, warning }: { volume: Volume; warning: string }) {
+  const name = displayName(volume);
+  const run = async () => {
+    await change("POST", path`/restores/${volume.id}/promote`, { force: true } satisfies Schemas["StandbyPromotion"]);
+    return `Promoted ${name}`;
+  };
+  return (
+    <ActionDialog title={`Use ${name} again`} verb="Use again" destructive run={run}>
+      <p>The volume becomes usable with the data that it has now. {warning}</p>
+    </ActionDialog>
+  );
+}
+
 export function AcknowledgeLoss({ volume }: { volume: Volume }) {
   const run = async () => {
     await change("POST", path`/volumes/${volume.id}/acknowledge-loss`);

@@ -7,7 +7,7 @@ import { BackUp, DeleteBackup, VerifyBackup } from "./backups";
 import { AddDisk, DrainDisk, RemoveDisk } from "./disks";
 import { AdoptDisks, ChangeScheduling, RemoveNode } from "./nodes";
 import { CancelOperation } from "./operations";
-import { AcknowledgeLoss, ForceDetach, RecoverRecords, RepeatRollback, Salvage } from "./recovery";
+import { AcknowledgeLoss, ForceDetach, ForcePromotion, RecoverRecords, RepeatRollback, Salvage } from "./recovery";
 import { DeleteSchedule, RetrySchedule } from "./schedules";
 import { PurgeTrashed } from "./trash";
 import { DeleteVolume } from "./volumes";
@@ -41,6 +41,8 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
       ];
     case "backup delete":
       return ["Delete backup", async () => <DeleteBackup backup={await backup()} />];
+    case "backup promote":
+      return ["Use again", async () => <ForcePromotion volume={await volume()} warning={warning} />];
     case "backup verify":
       return ["Verify backup", async () => <VerifyBackup backup={await backup()} />];
     case "cluster recover":

@@ -1,6 +1,7 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.node.AdoptionService;
 import io.ashlar.controller.internal.operation.Operation;
@@ -104,6 +105,8 @@ final class Administrator {
         }
         if (NEED_A_NODE.contains(finding.kind()) && world.nodes.size() < 12) {
           choices.add(this::addNode);
+        } else if (finding.kind() == FindingCode.NO_SPACE_TO_REBUILD) {
+          choices.add(this::addDisks);
         }
       }
       if (!choices.isEmpty()) {
@@ -117,6 +120,14 @@ final class Administrator {
     ModelNode node = world.addNode("zone" + world.random.nextInt(3), ModelSite.POOL_BYTES);
     timeline.note("nodes_supplied", node);
     world.records().forEach(it -> node.addPool(it.spec().diskClass(), ModelSite.POOL_BYTES));
+  }
+
+  /** The supplied nodes are too small for a large volume. */
+  private void addDisks() {
+    timeline.note("disks_supplied", "");
+    for (ModelNode node : world.nodes.values()) {
+      List.copyOf(node.pools.keySet()).forEach(it -> node.addDisk(it, ModelSite.POOL_BYTES));
+    }
   }
 
   private void deleteNodeObject(String name) {
@@ -148,6 +159,10 @@ final class Administrator {
                               "",
                               BackupRecord.Options.DEFAULT));
           case BACKUP_DELETE -> () -> deleteBackup(action);
+          case BACKUP_PROMOTE ->
+              () ->
+                  site.restores()
+                      .promote(site.record(warnedAbout(action)), Restores.Promotion.FORCE);
           case BACKUP_VERIFY -> () -> backups().verify(backups().get(words.getFirst()));
           case DISK_DRAIN -> () -> disksOf(action).drain(words.get(2));
           case DISK_REMOVE ->
@@ -192,6 +207,8 @@ final class Administrator {
               () ->
                   site.operations()
                       .find(words.getFirst(), OperationService.Visibility.ALL)
+                      // Stalls are detected periodically, so it may have ended since.
+                      .filter(it -> it.isRunning() || it.status().cancellable())
                       .ifPresent(it -> cancel(it, words.contains("--force")));
           case TRASH_PURGE -> () -> giveUp(warnedAbout(action));
           case VOLUME_ACKNOWLEDGE_LOSS -> () -> client().acknowledgeLoss(warnedAbout(action));

@@ -38,7 +38,7 @@ final class OperationChecks {
   private final Set<VolumeId> mustReverse = new HashSet<>();
   private final Set<VolumeId> everBound = new HashSet<>();
 
-  /** A restored store may have forgotten a demotion. */
+  /** A restored store may have forgotten a demotion, or that a rollback had ended. */
   private boolean restored;
 
   /**
@@ -95,7 +95,7 @@ final class OperationChecks {
                 } else if (isForced(now)) {
                   tokens.add(target);
                   Violation.require(
-                      now.unsaved().isPresent() || !mustReverse.contains(volume.id()),
+                      now.unsaved().isPresent() || restored || !mustReverse.contains(volume.id()),
                       "a rewind with safety snapshots can only be cancelled by force");
                 }
               }

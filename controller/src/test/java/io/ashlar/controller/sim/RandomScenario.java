@@ -243,6 +243,7 @@ final class RandomScenario {
     Operation.Kind cancelled = Coverage.kindToCancel(seed);
     if (cancelled == Operation.Kind.MOVE) {
       administrator.addNode(); // no replica follows its pod into a pool that is three quarters full
+      timeline.runUntilCalm(); // a node takes part in one move at a time
     }
     driverOf(app).startAndCancel(cancelled);
     if (world.pick(kinds) == Fault.STORE_RESTORE) {

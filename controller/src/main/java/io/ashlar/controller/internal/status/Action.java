@@ -12,6 +12,7 @@ public record Action(Verb verb, List<String> arguments, String warning) {
   public enum Verb {
     BACKUP_CREATE,
     BACKUP_DELETE,
+    BACKUP_PROMOTE,
     BACKUP_VERIFY,
     CLUSTER_RECOVER,
     DISK_ADD,

@@ -82,7 +82,7 @@ final class BackupFindings {
                     FindingCode.RESTORE_FAILED,
                     "Failed restores",
                     "ashlar backup restores",
-                    _ -> List.of()),
+                    BackupRemedies::ofFailedRestore),
                 count(
                     volumes,
                     it -> it.visible() && isStalled(it),

@@ -4,6 +4,8 @@ import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.internal.schedule.ScheduleRunner;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.store.Records.Versioned;
@@ -74,6 +76,18 @@ record BackupRemedies(Catalog catalog, List<VolumeRecord> volumes) {
         .get(target)
         .filter(it -> !it.value().spec().readOnly())
         .isPresent();
+  }
+
+  /** Only a demoted volume is known to be complete. For the others, the user has to decide. */
+  static List<Action> ofFailedRestore(VolumeRecord volume) {
+    Restore restore = RestoreChanges.of(volume);
+    return RestoreChanges.isStale(volume)
+            && (restore.demoted() || restore.phase() == Restore.Phase.RESUMING)
+        ? List.of(
+            Action.Verb.BACKUP_PROMOTE
+                .with(volume.id(), "--force")
+                .warning("Only if no standby has taken over: otherwise both take writes."))
+        : List.of();
   }
 
   List<Action> of(Versioned<ScheduleRecord> schedule) {
