@@ -128,7 +128,11 @@ final class StageDriver {
   }
 
   private void await(String what, BooleanSupplier condition) {
-    Violation.require(timeline.runUntil(LIMIT, condition), "timed out waiting for %s: %s", what, world.nodes.values());
+    Violation.require(
+        timeline.runUntil(LIMIT, condition),
+        "timed out waiting for %s: %s",
+        what,
+        world.nodes.values());
   }
 
   List<VolumeId> volumesIn(Stage stage) {

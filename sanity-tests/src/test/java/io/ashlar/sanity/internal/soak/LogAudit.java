@@ -5,11 +5,15 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Finds the errors, crashes and events in a daemon's log that no fault explains. */
 public record LogAudit(FaultTimeline faults) {
@@ -20,6 +24,12 @@ public record LogAudit(FaultTimeline faults) {
       Pattern.compile(
           "Exception in"
               + " thread|java\\.lang\\.(\\w+Error|NullPointer|ClassCast|\\w*IndexOutOf)|ConcurrentModification");
+
+  private static final Pattern CREATED_DEGRADED =
+      Pattern.compile("is created degraded (volume=\\S+) .*unreliably linked");
+
+  /** For how long after a fault the controller may still avoid a link. */
+  private static final int LINK_DISTRUST_SECONDS = 90;
 
   /** No fault restores the metadata store. */
   private static final String STORE_RESTORED = "the store was restored from a backup";
@@ -32,14 +42,18 @@ public record LogAudit(FaultTimeline faults) {
             .filter(it -> it == Effect.KILL || it == Effect.DISK_FAILURE)
             .count();
     Map<String, List<String>> byKind = new TreeMap<>();
+    Set<String> createdDegraded = new HashSet<>();
     for (String line : log) {
+      createdDegradedAfterFault(line).ifPresent(createdDegraded::add);
       Matcher exit = EXIT.matcher(line);
       Matcher named = EVENT.matcher(line);
       String event = named.find() ? named.group(1) : "";
       boolean explained =
           exit.matches()
               ? exit.group(1).equals("137") && kills-- > 0
-              : isExplained(machine, event, line);
+              : isExplained(machine, event, line)
+                  || (event.matches("VolumeDegraded|VolumeResyncing")
+                      && createdDegraded.stream().anyMatch(line::contains));
       if (!explained) {
         String kind = event.isEmpty() ? line.replaceAll("\\d+", "") : event;
         byKind.computeIfAbsent(kind, _ -> new ArrayList<>()).add(line);
@@ -50,6 +64,24 @@ public record LogAudit(FaultTimeline faults) {
         .toList();
   }
 
+  /** Such a volume gets its last replica later, perhaps when no fault is in progress. */
+  private Optional<String> createdDegradedAfterFault(String line) {
+    Matcher entry = ENTRY.matcher(line);
+    Matcher created = CREATED_DEGRADED.matcher(line);
+    return entry.matches()
+            && created.find()
+            && IntStream.rangeClosed(0, LINK_DISTRUST_SECONDS)
+                .anyMatch(ago -> !faults.at(timeOf(entry).minusSeconds(ago)).isEmpty())
+        ? Optional.of(created.group(1))
+        : Optional.empty();
+  }
+
+  private static Instant timeOf(Matcher entry) {
+    return LocalDateTime.parse(entry.group(1) + "T" + entry.group(2))
+        .atZone(ZoneId.systemDefault())
+        .toInstant();
+  }
+
   private boolean isExplained(String machine, String event, String line) {
     if (BUG.matcher(line).find() || line.contains(STORE_RESTORED)) {
       return false;
@@ -58,10 +90,7 @@ public record LogAudit(FaultTimeline faults) {
     if (!entry.matches()) {
       return true;
     }
-    Instant time =
-        LocalDateTime.parse(entry.group(1) + "T" + entry.group(2))
-            .atZone(ZoneId.systemDefault())
-            .toInstant();
+    Instant time = timeOf(entry);
     Map<String, Effect> struck = faults.at(time);
     return switch (event) {
       case "Restored",
