@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -69,6 +71,49 @@ final class BackupRemediesTest {
     site.call(() -> backups().verify(backup));
     var _ = site.awaitBackup(backup.id(), BackupRecord::damaged);
     assertOneNewBackupAfterRepair(backup.id());
+  }
+
+  @Test
+  void theRetriesOfABackupDoNotRewriteItsVolume() {
+    site.stopPod(volume);
+    site.world.slow.add(World.Work.JOBS);
+    var request =
+        new Backups.Request(
+            "monday",
+            ModelSite.TARGET,
+            List.of(site.record(volume)),
+            "",
+            BackupRecord.Options.DEFAULT);
+    String id = site.get(() -> backups().create(request)).getFirst().id();
+    var _ = site.awaitBackup(id, it -> it.phase() == BackupRecord.Phase.RUNNING);
+    site.world.nodes.values().forEach(ModelNode::stop);
+    timeline.run(Duration.ofHours(1));
+    var before = List.copyOf(site.world.store.entries(Collection.VOLUMES).values());
+
+    timeline.run(Duration.ofHours(1));
+
+    assertThat(site.world.store.entries(Collection.VOLUMES).values())
+        .containsExactlyElementsOf(before);
+  }
+
+  @Test
+  void aDemotedVolumeThatLostItsReplicaCanBeUsedAgain() {
+    List<ModelNode> nodes = List.copyOf(site.world.nodes.values());
+    site.stopPod(volume);
+    timeline.note("node_outages", nodes.getFirst());
+    nodes.getFirst().stop();
+    timeline.run(Duration.ofMinutes(1));
+    site.call(() -> site.restores().demote(List.of(site.record(volume)), ModelSite.TARGET, ""));
+    timeline.run(Duration.ofMinutes(3));
+    timeline.note("dead_nodes", nodes.getLast());
+    nodes.getLast().stop();
+    nodes.getLast().wipe();
+    nodes.getFirst().start();
+
+    administrator.repair();
+
+    assertThat(site.world.counters).containsKey("advice_BACKUP_PROMOTE");
+    assertThat(RestoreChanges.unfinished(site.record(volume))).isEmpty();
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.SnapshotIds;
+import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
@@ -161,6 +162,27 @@ final class OperationContractTest {
     it.assertEndsWith(it.current, it.old);
     assertThat(operation(Operation.Kind.REPLACE).status().message())
         .contains("no reachable in-sync replica");
+  }
+
+  @Test
+  void aSwitchThatARestoredStoreHasForgottenIsReversed() {
+    Replacing it = new Replacing(1);
+    it.beginAndHangInTheSwitch();
+
+    VolumeRecord current = site.record(it.current);
+    Replacement earlier =
+        current.replacement().orElseThrow().in(Replacement.Phase.STOPPING, site.now());
+    var _ =
+        site.world
+            .controllers
+            .any()
+            .cluster()
+            .volumes()
+            .update(
+                VolumeKeys.ofName(current.spec().name()),
+                record -> Replacement.recovered(record.withReplacement(Optional.of(earlier))));
+
+    it.assertEndsWith(it.current, it.old);
   }
 
   @Test
