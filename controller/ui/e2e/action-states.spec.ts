@@ -92,7 +92,7 @@ test("each remedy's button does what its command does", async ({ page }) => {
         { id: "vol-b", state: "at-risk", detail: "" },
       ],
     },
-    "/backup-targets": { items: ["near", "far"].map((name) => ({ name, spec: {} })) },
+    "/backup-targets": { items: ["near", "far"].map((name) => ({ name, spec: { url: "s3://b" }, state: "available" })) },
     "/backups/bak": { id: "bak", name: "nightly", target: "far", volumeName: "a", claim: "" },
     "/disks": { items: [{ id: "d1", node: "n", path: "/dev/sda", state: "failed" }] },
     "/nodes/n": node("n"),
@@ -110,6 +110,7 @@ test("each remedy's button does what its command does", async ({ page }) => {
     await button(page, label).click();
     await confirm(page, typed);
     expect(changes.splice(0)).toEqual([request]);
+    await page.goto("/#/"); // some dialogs lead to their result
   }
 });
 
