@@ -1404,7 +1404,7 @@ rules:
     resources: [storageclasses]
     resourceNames: ["ashlar"]
     verbs: [patch]
-  # Sets and lifts the taint that keeps new pods off a lost node.
+  # Sets and lifts the taint that keeps new pods off a lost node, and the label that gives a node its pool claim.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [patch]
@@ -2638,12 +2638,12 @@ spec:
   variables:
     - {name: subject, expression: "oldObject == null ? object : oldObject"}
   validations:
+    - expression: '[object, oldObject].all(node, node.metadata.?labels.orValue({}).all(key, key == "ashlar.io/pool-claim" || object.metadata.?labels[?key] == oldObject.metadata.?labels[?key]))'
+      message: the Ashlar controller may change no labels of a node but ashlar.io/pool-claim
     - expression: 'object.?spec.?taints.orValue([]).filter(t, t.key != "ashlar.io/unreachable" || t.effect != "NoSchedule") == oldObject.?spec.?taints.orValue([]).filter(t, t.key != "ashlar.io/unreachable" || t.effect != "NoSchedule")'
       message: the Ashlar controller may change only the taint ashlar.io/unreachable:NoSchedule
     - expression: 'object.?status.?volumesInUse.orValue([]).filter(v, !v.startsWith("kubernetes.io/csi/csi.ashlar.io^")) == oldObject.?status.?volumesInUse.orValue([]).filter(v, !v.startsWith("kubernetes.io/csi/csi.ashlar.io^"))'
       message: the Ashlar controller may release only its own volumes from a node
-    - expression: request.operation != "UPDATE" || object.?metadata.?labels == oldObject.?metadata.?labels
-      message: the Ashlar controller may not change metadata.labels
     - expression: request.operation != "UPDATE" || object.?metadata.?annotations == oldObject.?metadata.?annotations
       message: the Ashlar controller may not change metadata.annotations
     - expression: request.operation != "UPDATE" || object.?metadata.?ownerReferences == oldObject.?metadata.?ownerReferences

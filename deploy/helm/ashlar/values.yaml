@@ -163,6 +163,15 @@ pool:
   # /dev/disk/by-id/nvme-Amazon_EC2_NVMe_Instance_Storage_.*, so that it cannot match another driver's blank volume. Blank
   # matches are formatted at a node's first start with the filter. A node without any is compute-only.
   deviceFilter: ""
+  # Instead of a file or devices: raw block claims of another driver, one for each storage node. A claim follows to the
+  # node that replaces its own. See docs/guides/cloud-disks.md.
+  claimTemplate:
+    # Empty for no claims. The class should have volumeBindingMode: WaitForFirstConsumer.
+    storageClassName: ""
+    count: 3
+    # Raising it grows the claims and the pools.
+    size: 100Gi
+    volumeAttributesClassName: ""
   # Rules that give blank disks a class; the first match wins, and other disks are in the class "default". They select no
   # disk: deviceFilter or "ashlar disk add" does. A disk keeps its class. A rule has a name and at least one condition:
   # - {name: fast, path: /dev/nvme.*}

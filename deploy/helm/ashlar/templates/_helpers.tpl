@@ -161,3 +161,22 @@ securityContext:
 {{- define "ashlar.pruneLast" -}}
 {argocd.argoproj.io/sync-options: PruneLast=true}
 {{- end }}
+
+
+{{/* The names of the pool claims, as a JSON array. */}}
+{{- define "ashlar.poolClaims" -}}
+{{- $template := .Values.pool.claimTemplate | default dict }}
+{{- $names := list }}
+{{- if $template.storageClassName }}
+{{- if .Values.pool.deviceFilter }}
+{{- fail "pool.claimTemplate and pool.deviceFilter exclude each other: clear one of them" }}
+{{- end }}
+{{- if eq $template.storageClassName .Values.storageClass.name }}
+{{- fail "pool.claimTemplate.storageClassName names Ashlar's own class: use that of another driver" }}
+{{- end }}
+{{- range until (int $template.count) }}
+{{- $names = append $names (printf "ashlar-pool-%d" .) }}
+{{- end }}
+{{- end }}
+{{- toJson $names }}
+{{- end }}

@@ -50,9 +50,13 @@ pods:
 nodes:
   rules:
     - {apiGroups: [""], resources: [nodes, nodes/status], operations: [UPDATE]}
-  unchanged: [metadata.labels, metadata.annotations, metadata.ownerReferences, metadata.finalizers, spec.unschedulable, spec.podCIDRs, spec.providerID,
+  unchanged: [metadata.annotations, metadata.ownerReferences, metadata.finalizers, spec.unschedulable, spec.podCIDRs, spec.providerID,
     status.addresses, status.allocatable, status.capacity, status.conditions, status.daemonEndpoints, status.volumesAttached]
   validations:
+    - expression: >-
+        [object, oldObject].all(node, node.metadata.?labels.orValue({}).all(key,
+        key == "ashlar.io/pool-claim" || object.metadata.?labels[?key] == oldObject.metadata.?labels[?key]))
+      message: the Ashlar controller may change no labels of a node but ashlar.io/pool-claim
     - expression: >-
         object.?spec.?taints.orValue([]).filter(t, t.key != "ashlar.io/unreachable" || t.effect != "NoSchedule") ==
         oldObject.?spec.?taints.orValue([]).filter(t, t.key != "ashlar.io/unreachable" || t.effect != "NoSchedule")

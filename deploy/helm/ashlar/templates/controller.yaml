@@ -100,6 +100,9 @@ spec:
             {{- if include "ashlar.enabled" .Values.drainProtection }}
             - --drain-guard-template=ashlar-drain-guard
             {{- end }}
+            {{- range include "ashlar.poolClaims" . | fromJsonArray }}
+            - --pool-claim={{ . }}
+            {{- end }}
             {{- with include "ashlar.keepDeleted" . }}
             - --keep-deleted={{ . }}
             {{- end }}

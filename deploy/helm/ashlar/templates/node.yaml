@@ -43,7 +43,9 @@ spec:
             - node
             - --node-id=$(NODE_NAME)
             - --state-dir={{ .Values.node.dataDir }}/node
-            {{- if .Values.pool.deviceFilter }}
+            {{- if (.Values.pool.claimTemplate).storageClassName }}
+            - --pool-claims={{ .Values.node.runDir }}/claims
+            {{- else if .Values.pool.deviceFilter }}
             - --device-filter={{ .Values.pool.deviceFilter }}
             {{- else }}
             - --disk={{ .Values.node.dataDir }}/disk

@@ -63,7 +63,7 @@ rules:
     resourceNames: [{{ quote .Values.storageClass.name }}]
     verbs: [patch]
   {{- end }}
-  # Sets and lifts the taint that keeps new pods off a lost node.
+  # Sets and lifts the taint that keeps new pods off a lost node, and the label that gives a node its pool claim.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [patch]

@@ -180,9 +180,20 @@ public record ControllerConfig(
      * @param nodeServiceAccount of the node daemons, whose tokens get certificates
      */
     record Kubernetes(
-        String namespace, String name, Optional<String> tlsSecret, String nodeServiceAccount)
+        String namespace,
+        String name,
+        Optional<String> tlsSecret,
+        String nodeServiceAccount,
+        List<String> poolClaims)
         implements BackendConfig {
+      /** Without pool claims. */
+      public Kubernetes(
+          String namespace, String name, Optional<String> tlsSecret, String nodeServiceAccount) {
+        this(namespace, name, tlsSecret, nodeServiceAccount, List.of());
+      }
+
       public Kubernetes {
+        poolClaims = List.copyOf(poolClaims);
         require(!namespace.isEmpty(), "store kubernetes needs the namespace (POD_NAMESPACE)");
         requireName(name, "POD_NAME");
       }

@@ -271,6 +271,13 @@ final class ControllerOptions {
   private String drainGuardTemplate;
 
   @Option(
+      names = "--pool-claim",
+      paramLabel = "NAME",
+      description =
+          "A raw block claim in the namespace that becomes a node's disk; may be repeated.")
+  private List<String> poolClaims = new ArrayList<>();
+
+  @Option(
       names = "--rebalance",
       arity = "1",
       paramLabel = "true|false",
@@ -372,7 +379,8 @@ final class ControllerOptions {
               namespace,
               name,
               Optional.of(tlsSecret).filter(secret -> !secret.isEmpty()),
-              nodeServiceAccount);
+              nodeServiceAccount,
+              poolClaims);
       default ->
           throw new IllegalArgumentException(
               "store '" + store + "' is not one of embedded, etcd, kubernetes");

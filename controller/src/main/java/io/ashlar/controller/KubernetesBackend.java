@@ -76,7 +76,8 @@ final class KubernetesBackend implements Backend {
             .flatMap(Optional::stream)
             .collect(Collectors.toSet());
     this.orchestrator =
-        new KubernetesOrchestrator(client, config.namespace(), drainGuardTemplate, reserved);
+        new KubernetesOrchestrator(
+            client, config.namespace(), drainGuardTemplate, reserved, config.poolClaims());
   }
 
   private void upgradeDefinitions() {

@@ -7,6 +7,7 @@ import io.ashlar.controller.health.HealthMonitor;
 import io.ashlar.controller.health.PoolWarnings;
 import io.ashlar.controller.health.RolloutGate;
 import io.ashlar.controller.internal.branch.BranchExpiry;
+import io.ashlar.controller.internal.disks.ClaimAssigner;
 import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.expand.AutoExpander;
 import io.ashlar.controller.internal.expand.FileSystemSurvey;
@@ -196,6 +197,15 @@ final class PeriodicTasks {
           "dead-mounts",
           new DeadMountRestarts(cluster, ports.workloads(), events, clock)::step);
     }
+    ports
+        .machines()
+        .poolClaims()
+        .ifPresent(
+            it ->
+                term.every(
+                    TICK,
+                    "pool-claims",
+                    new ClaimAssigner(cluster.nodes(), it, events, clock)::step));
     term.onClose(() -> cluster.nodes().setDrains(Drains.NONE));
     ports
         .guards()

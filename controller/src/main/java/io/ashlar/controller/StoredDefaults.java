@@ -1,5 +1,6 @@
 package io.ashlar.controller;
 
+import io.ashlar.controller.internal.disks.PoolClaims;
 import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.orchestrator.Machines;
 import io.ashlar.controller.store.ClusterStore;
@@ -62,6 +63,11 @@ record StoredDefaults(@StoredAs("avoidEphemeralNodes") boolean avoidEphemeralNod
     @Override
     public Optional<NodeLease> lease(NodeId node) {
       return machines.lease(node);
+    }
+
+    @Override
+    public Optional<PoolClaims> poolClaims() {
+      return machines.poolClaims();
     }
 
     @Override

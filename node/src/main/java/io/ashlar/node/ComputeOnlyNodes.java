@@ -28,7 +28,7 @@ final class ComputeOnlyNodes {
    * @param names separated by commas
    */
   static DiskSettings apply(String names, NodeId node, DiskSettings configured) {
-    if (Stream.of(names.split(",", -1)).map(String::strip).noneMatch(node.value()::equals)) {
+    if (!names(names, node)) {
       return configured;
     }
     if (hasDisks(node, configured)) {
@@ -47,6 +47,10 @@ final class ComputeOnlyNodes {
         configured.balanceRate(),
         configured.classRules(),
         configured.access());
+  }
+
+  static boolean names(String names, NodeId node) {
+    return Stream.of(names.split(",", -1)).map(String::strip).anyMatch(node.value()::equals);
   }
 
   private static boolean hasDisks(NodeId node, DiskSettings settings) {

@@ -7,14 +7,16 @@ import io.ashlar.node.internal.adoption.DiskReporter;
 import io.ashlar.node.internal.adoption.DiskWatcher;
 import io.ashlar.node.internal.adoption.Handover;
 import io.ashlar.node.internal.adoption.PoolAdopter;
+import io.ashlar.node.pool.internal.AttachedClaim;
 import io.ashlar.node.pool.internal.DeclaredDisks;
-import io.ashlar.node.pool.internal.DiskRouter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +39,11 @@ final class DiskMoves implements AutoCloseable {
         handover(
             node,
             pools.clusterId(),
-            () -> DeclaredDisks.paths(reporter.declared().orElse(""), DEVICES));
+            () ->
+                Stream.concat(
+                        DeclaredDisks.paths(reporter.declared().orElse(""), DEVICES).stream(),
+                        claimedDevice(node).stream())
+                    .toList());
     DeclaredDisks declared =
         new DeclaredDisks(
             node.stateDir.path(),
@@ -47,9 +53,19 @@ final class DiskMoves implements AutoCloseable {
             pools.clusterId(),
             node.config.node());
     service = new AdoptionService(new PoolAdopter(handover, pools, pools::reopen), reporter);
-    watcher = new DiskWatcher(declared, handover, new DiskRouter(pools), reporter);
+    watcher = new DiskWatcher(declared, node.config.poolClaims(), handover, reporter);
     pools.beforeClosing(pool -> reporter.sample(pool.diskClass(), pool.disks()));
     watcher.start();
+  }
+
+  private static Optional<Path> claimedDevice(NodeResources node) {
+    try {
+      return node.config.poolClaims().isEmpty()
+          ? Optional.empty()
+          : AttachedClaim.find(node.config.poolClaims().get()).map(AttachedClaim::device);
+    } catch (IOException reportedByTheWatcher) {
+      return Optional.empty();
+    }
   }
 
   static Handover handover(NodeResources node, String clusterId, Supplier<List<Path>> declared) {

@@ -33,6 +33,7 @@ import java.util.Optional;
  * @param vaultLoginDir settings and token for Vault's Kubernetes auth method
  * @param frontEnd for new devices; empty selects it automatically
  * @param storageNetwork replaces the host of {@code replicationListen}
+ * @param poolClaims where holder pods announce pool claims, if the node takes any
  */
 public record NodeConfig(
     NodeId node,
@@ -59,7 +60,64 @@ public record NodeConfig(
     Optional<Path> vaultLoginDir,
     Optional<FrontEndKind> frontEnd,
     Scheduling scheduling,
-    Optional<NetworkSelector> storageNetwork) {
+    Optional<NetworkSelector> storageNetwork,
+    Optional<Path> poolClaims) {
+
+  /** Without pool claims. */
+  public NodeConfig(
+      NodeId node,
+      Path stateDir,
+      DiskSettings disks,
+      List<HostPort> controllers,
+      Optional<TlsFiles> tls,
+      HostPort agentListen,
+      HostPort replicationListen,
+      HostPort httpListen,
+      CsiEndpoint csiEndpoint,
+      Path deviceDir,
+      Path holderSocket,
+      Path writeBackMemory,
+      CsiEndpoint adminSocket,
+      Path nbdSocket,
+      Optional<HostPort> nbdListen,
+      String tag,
+      Map<String, String> topology,
+      int maxVolumes,
+      Timing timing,
+      Optional<RegistrationOptions> kubelet,
+      Optional<Path> keyFile,
+      Optional<Path> vaultLoginDir,
+      Optional<FrontEndKind> frontEnd,
+      Scheduling scheduling,
+      Optional<NetworkSelector> storageNetwork) {
+    this(
+        node,
+        stateDir,
+        disks,
+        controllers,
+        tls,
+        agentListen,
+        replicationListen,
+        httpListen,
+        csiEndpoint,
+        deviceDir,
+        holderSocket,
+        writeBackMemory,
+        adminSocket,
+        nbdSocket,
+        nbdListen,
+        tag,
+        topology,
+        maxVolumes,
+        timing,
+        kubelet,
+        keyFile,
+        vaultLoginDir,
+        frontEnd,
+        scheduling,
+        storageNetwork,
+        Optional.empty());
+  }
 
   /** Without a storage network. */
   public NodeConfig(

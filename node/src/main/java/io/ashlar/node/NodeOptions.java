@@ -64,6 +64,14 @@ final class NodeOptions {
   private String deviceFilter;
 
   @Option(
+      names = "--pool-claims",
+      paramLabel = "DIR",
+      description =
+          "Instead of --disk: start without disks, and use the device of the pool claim that a"
+              + " holder pod announces in this directory.")
+  private Path poolClaims;
+
+  @Option(
       names = "--adopt-new-devices",
       description =
           "Format the blank devices that --device-filter matches at every start. Unsafe if it can"
@@ -355,7 +363,9 @@ final class NodeOptions {
             Scheduling.parseLoops(dataLoops, Runtime.getRuntime().availableProcessors()),
             fairScheduling,
             busyPolling),
-        NetworkSelector.parse(storageNetwork));
+        NetworkSelector.parse(storageNetwork),
+        Optional.ofNullable(poolClaims)
+            .filter(_ -> !ComputeOnlyNodes.names(computeOnlyNodes, new NodeId(nodeId))));
   }
 
   private Timing timing() {
@@ -405,6 +415,12 @@ final class NodeOptions {
   }
 
   private Optional<Pattern> filter() {
+    if (poolClaims != null) {
+      require(
+          disks.isEmpty() && deviceFilter.isEmpty(),
+          "--pool-claims is given with --disk or --device-filter: want one of them");
+      return Optional.of(Pattern.compile("pool-claims")); // matches no path
+    }
     if (deviceFilter.isEmpty()) {
       return Optional.empty();
     }

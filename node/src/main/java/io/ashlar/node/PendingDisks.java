@@ -1,8 +1,10 @@
 package io.ashlar.node;
 
+import io.ashlar.control.v1.AdoptRequest;
 import io.ashlar.model.internal.DiskClass;
 import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.ControllerClient;
+import io.ashlar.node.internal.adoption.InheritedPool;
 import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.node.pool.Opening;
@@ -54,6 +56,14 @@ final class PendingDisks {
       throws IOException, InterruptedException {
     try {
       String id = controller.clusterId().get();
+      Optional<AdoptRequest> inherited = controller.claimedPool();
+      // Before the cluster's id is kept, or a restart would skip it.
+      if (inherited.isPresent() && node.config.poolClaims().isPresent()) {
+        InheritedPool.await(
+            DiskMoves.handover(node, id, List::of),
+            node.config.poolClaims().get(),
+            inherited.get());
+      }
       node.stateDir.keepCluster(id);
       return id;
     } catch (ExecutionException e) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.kubernetes;
 
+import io.ashlar.controller.internal.disks.PoolClaims;
 import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.orchestrator.Machines;
 import io.ashlar.model.NodeId;
@@ -30,14 +31,17 @@ final class KubernetesMachines implements Machines, AutoCloseable {
   private final boolean drainProtection;
   private final Projection<Known> nodes;
   private final Projection<String> drivers;
+  private final Optional<KubernetesPoolClaims> poolClaims;
 
   /**
    * @param taints the keys of those that keep new pods off the node
    */
   private record Known(Machine machine, Set<String> taints) {}
 
-  KubernetesMachines(KubernetesClient client, boolean drainProtection) {
+  KubernetesMachines(
+      KubernetesClient client, boolean drainProtection, Optional<KubernetesPoolClaims> poolClaims) {
     this.client = client;
+    this.poolClaims = poolClaims;
     this.drainProtection = drainProtection;
     this.nodes =
         new Projection<>(
@@ -132,7 +136,13 @@ final class KubernetesMachines implements Machines, AutoCloseable {
   }
 
   @Override
+  public Optional<PoolClaims> poolClaims() {
+    return poolClaims.map(PoolClaims.class::cast);
+  }
+
+  @Override
   public void close() {
+    poolClaims.ifPresent(KubernetesPoolClaims::close);
     drivers.close();
     nodes.close();
   }

@@ -41,7 +41,25 @@ public final class KubernetesOrchestrator implements AutoCloseable {
       String namespace,
       Optional<String> guardTemplate,
       Set<String> reservedSecrets) {
-    machines = new KubernetesMachines(client, guardTemplate.isPresent());
+    this(client, namespace, guardTemplate, reservedSecrets, List.of());
+  }
+
+  /**
+   * @param poolClaims the claims in the namespace that serve as the nodes' disks
+   */
+  public KubernetesOrchestrator(
+      KubernetesClient client,
+      String namespace,
+      Optional<String> guardTemplate,
+      Set<String> reservedSecrets,
+      List<String> poolClaims) {
+    machines =
+        new KubernetesMachines(
+            client,
+            guardTemplate.isPresent(),
+            Optional.of(poolClaims)
+                .filter(names -> !names.isEmpty())
+                .map(names -> new KubernetesPoolClaims(client, namespace, names)));
     bindings = new Bindings(client);
     backupEnvironment =
         new KubernetesBackupEnvironment(client, namespace, bindings, reservedSecrets);

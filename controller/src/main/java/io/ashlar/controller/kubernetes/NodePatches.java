@@ -1,5 +1,7 @@
 package io.ashlar.controller.kubernetes;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -25,5 +27,17 @@ final class NodePatches {
     var resource = client.nodes().resource(node);
     (section.equals("status") ? resource.subresource("status") : resource)
         .patch(PatchContext.of(PatchType.JSON_MERGE), patch);
+  }
+
+  /** Sets labels, and removes those whose value is null. Fails like {@link #replace}. */
+  static void label(KubernetesClient client, Node node, Map<String, String> labels) {
+    ObjectNode patch = JsonNodeFactory.instance.objectNode();
+    ObjectNode changes =
+        patch
+            .putObject("metadata")
+            .put("resourceVersion", node.getMetadata().getResourceVersion())
+            .putObject("labels");
+    labels.forEach(changes::put);
+    client.nodes().resource(node).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
   }
 }

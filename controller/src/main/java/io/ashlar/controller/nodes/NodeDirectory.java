@@ -1,5 +1,6 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.controller.internal.disks.ClaimedPools;
 import io.ashlar.controller.internal.disks.DiskRegistry;
 import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.health.Connectivity;
@@ -60,6 +61,7 @@ public final class NodeDirectory implements NodeLiveness {
   private final ClusterTime time;
   private final Connectivity connectivity;
   private final DiskRegistry disks;
+  private final ClaimedPools claims;
   private volatile Drains drains = Drains.NONE;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
 
@@ -120,6 +122,7 @@ public final class NodeDirectory implements NodeLiveness {
     this.heardAllAtNanos = clock.nanos() + TIME_TO_BE_HEARD.toNanos();
     List<NodeRecord> known = records.list().stream().map(Versioned::value).toList();
     this.disks = new DiskRegistry(records, known, clock);
+    this.claims = new ClaimedPools(disks, machines.flatMap(Machines::poolClaims));
     known.forEach(node -> add(node, findUsNanos));
     silentSoFar.addAll(heard.keySet());
     if (silentSoFar.isEmpty()) {
@@ -451,6 +454,26 @@ public final class NodeDirectory implements NodeLiveness {
     return !isReachable(id) && machine(id).isEmpty() && isOrchestrated();
   }
 
+  @Override
+  @Internal
+  public boolean isGone(Member member) {
+    return isDeleted(member.node()) && !claims.follows(member);
+  }
+
+  /** Unreachable, with a pool that another node can take over. */
+  @Internal
+  public boolean awaitsClaim(NodeId id) {
+    return !isReachable(id) && claims.portable(id).isPresent();
+  }
+
+  /** Whether the replica's node is away, and its disk is expected within the grace period. */
+  @Internal
+  public boolean isInTransit(Member member) {
+    return !isReachable(member.node())
+        && claims.follows(member)
+        && unreachableFor(member.node()).compareTo(replaceGrace) <= 0;
+  }
+
   /** Deleted, or unreachable beyond the grace period and not ready for the orchestrator either. */
   public boolean isAbandoned(NodeId id) {
     return isDeleted(id)
@@ -502,6 +525,12 @@ public final class NodeDirectory implements NodeLiveness {
   @Internal
   public DiskRegistry disks() {
     return disks;
+  }
+
+  /** Which pools are in claims. */
+  @Internal
+  public ClaimedPools claims() {
+    return claims;
   }
 
   /** What the nodes have reported of the storage network. */

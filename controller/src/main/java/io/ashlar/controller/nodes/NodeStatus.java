@@ -6,6 +6,7 @@ import io.ashlar.controller.state.Scheduling;
 import io.ashlar.internal.labels.NodeLabel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ParameterType;
+import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,12 +65,16 @@ public record NodeStatus(
 
   /** Attaches volumes, but stores no replicas. */
   public boolean computeOnly() {
-    return record.pools().isEmpty()
-        || label("ashlar.io/computeonly")
-            .or(() -> label("ashlar.io/compute-only"))
-            .or(() -> label("storageos.com/computeonly"))
-            .flatMap(ParameterType::flag)
-            .orElseGet(() -> label("storageos.com/deployment").equals(Optional.of("computeonly")));
+    return record.pools().isEmpty() || isLabelledComputeOnly();
+  }
+
+  @Internal
+  public boolean isLabelledComputeOnly() {
+    return label("ashlar.io/computeonly")
+        .or(() -> label("ashlar.io/compute-only"))
+        .or(() -> label("storageos.com/computeonly"))
+        .flatMap(ParameterType::flag)
+        .orElseGet(() -> label("storageos.com/deployment").equals(Optional.of("computeonly")));
   }
 
   /** Its pool of this disk class, working or not. */

@@ -91,11 +91,19 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     String clusterId =
         cluster.join(request.getNodeId(), request.getClusterId(), request.getDiskClusterId());
     NodeRecord node = ControlMapping.node(request);
-    features.ifPresent(
-        gate ->
-            gate.admit(node.id(), node.instance(), FeatureLevel.ofWire(request.getFeatureLevel())));
-    nodes.register(node);
-    observer.onNext(RegisterReply.newBuilder().setClusterId(clusterId).build());
+    RegisterReply.Builder reply = RegisterReply.newBuilder().setClusterId(clusterId);
+    if (request.getClusterId().isEmpty() && request.getPoolsCount() == 0) {
+      nodes.claims().inheritedBy(node.id()).ifPresent(reply::setClaimedPool);
+    }
+    // Until it has opened that pool it stays unreachable, or its replicas would count as available.
+    if (!reply.hasClaimedPool()) {
+      features.ifPresent(
+          gate ->
+              gate.admit(
+                  node.id(), node.instance(), FeatureLevel.ofWire(request.getFeatureLevel())));
+      nodes.register(node);
+    }
+    observer.onNext(reply.build());
     observer.onCompleted();
   }
 
@@ -124,7 +132,13 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
       nodes.faults().report(caller, request.getProblemsList());
       reportNetwork(caller, request);
       if (request.hasDisks()) {
-        nodes.disks().report(caller, request.getInstance(), request.getDisks());
+        nodes
+            .disks()
+            .report(
+                caller,
+                request.getInstance(),
+                request.getDisks(),
+                nodes.claims().volumeOf(request.getDisks()));
       }
       nodes
           .observations()

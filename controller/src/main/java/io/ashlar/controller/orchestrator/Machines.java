@@ -1,6 +1,8 @@
 package io.ashlar.controller.orchestrator;
 
+import io.ashlar.controller.internal.disks.PoolClaims;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -21,6 +23,12 @@ public interface Machines {
   /** Whether the node's kubelet has registered the CSI driver. From a cache. */
   default boolean hasDriver(NodeId node) {
     return true;
+  }
+
+  /** Empty unless the nodes' disks come from claims. */
+  @Internal
+  default Optional<PoolClaims> poolClaims() {
+    return Optional.empty();
   }
 
   /** Closes a node to new pods, or opens it again. Idempotent. */

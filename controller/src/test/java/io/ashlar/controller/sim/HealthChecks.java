@@ -6,6 +6,7 @@ import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -106,10 +107,7 @@ final class HealthChecks {
             .filter(it -> it.node.up && truth.isGood(it))
             .toList();
     boolean lost = health.has(VolumeFault.Kind.DATA_LOST);
-    boolean observable =
-        inSync.stream()
-            .map(it -> world.nodes.get(it.node()))
-            .allMatch(node -> node == null || node.up);
+    boolean observable = inSync.stream().map(Member::node).allMatch(this::isObservable);
     boolean blocksLost =
         available.size() == inSync.size()
             && available.getFirst().corrupt.stream()
@@ -136,6 +134,14 @@ final class HealthChecks {
     return lost && intact && world.controllers.leader().isPresent()
         ? Optional.of("an intact volume is reported as lost")
         : Optional.empty();
+  }
+
+  /** The controllers can tell what is left of the node's replicas. */
+  private boolean isObservable(NodeId id) {
+    ModelNode node = world.nodes.get(id);
+    return node == null
+        ? world.kubernetes.poolClaims.filter(it -> it.keepsDiskOf(id)).isEmpty()
+        : node.up;
   }
 
   private Optional<ModelReplica> replica(Truth truth, Member member) {

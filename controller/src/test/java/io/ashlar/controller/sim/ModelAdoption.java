@@ -2,6 +2,7 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.control.v1.AdoptReply;
 import io.ashlar.control.v1.AdoptRequest;
+import io.ashlar.control.v1.ClaimReport;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NodeDiskReport;
 import io.ashlar.control.v1.PoolDisk;
@@ -17,7 +18,7 @@ import java.util.stream.IntStream;
 
 /**
  * The disks of a model node's default pool, as far as adoption sees them. Outside {@link
- * AdoptionScenario} a node has none, and reports none.
+ * AdoptionScenario} and {@link PoolClaimScenario} a node has none, and reports none.
  */
 final class ModelAdoption {
 
@@ -64,6 +65,7 @@ final class ModelAdoption {
   private long sequence;
   private long problemDisk;
   private String problem = "";
+  private Optional<ClaimReport> claim = Optional.empty();
 
   ModelAdoption(World world, ModelNode node) {
     this.world = world;
@@ -81,6 +83,18 @@ final class ModelAdoption {
     attached.clear();
     attached.addAll(disks);
     problem = "";
+  }
+
+  /** The node takes pool claims, and this one is attached. */
+  void claim(String name, long disk) {
+    claim = Optional.of(ClaimReport.newBuilder().setName(name).setDisk(disk).build());
+    sequence++;
+  }
+
+  /** Opens the disks of the former machine with this node's name. */
+  void inherit(AdoptRequest request) {
+    Violation.require(refusal(request).isEmpty(), "%s cannot open its own claim", node);
+    open();
   }
 
   /** The next heartbeat is the last one of a graceful shutdown. */
@@ -117,6 +131,7 @@ final class ModelAdoption {
             .setProblemDisk(problemDisk)
             .setProblem(problem);
     report.setStopped(stopped);
+    claim.ifPresent(report::setClaim);
     for (Disk disk : own) {
       report.addDisks(
           PoolDisk.newBuilder().setId(disk.id).setPool(DiskClass.DEFAULT).setDurableLsn(disk.lsn));

@@ -1,5 +1,6 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.controller.internal.disks.PoolClaims;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.orchestrator.DrainGuards;
@@ -57,6 +58,9 @@ final class ModelKubernetes
 
   /** By claim name, for the claims that have more than their name as a label. */
   final Map<String, ClaimMetadata> claimMetadata = new TreeMap<>();
+
+  /** Controllers read it at their start. */
+  Optional<ModelPoolClaims> poolClaims = Optional.empty();
 
   private final World world;
 
@@ -251,6 +255,11 @@ final class ModelKubernetes
         claimMetadata.getOrDefault(
             name, new ClaimMetadata(Map.of("app", name), Map.of(), "ashlar", "", "{}", 0));
     return new ClaimState(namespace, name, metadata.labels(), Optional.of(metadata));
+  }
+
+  @Override
+  public Optional<PoolClaims> poolClaims() {
+    return poolClaims.map(PoolClaims.class::cast);
   }
 
   @Override

@@ -198,6 +198,17 @@ final class ModelNode {
     return storeAge;
   }
 
+  /** What a new machine's daemon does first. Empty if it is refused. */
+  Optional<RegisterReply> registerBeforeOpening(SimController controller) {
+    try {
+      return Optional.of(
+          World.call(reply -> controller.nodes().register(registration(List.of()), reply)));
+    } catch (RefusedException | ClusterStore.StoreException failed) {
+      world.count("registrations_refused");
+      return Optional.empty();
+    }
+  }
+
   void heartbeat(SimController controller) {
     if (!up || !link.reachesController.test(controller)) {
       return;

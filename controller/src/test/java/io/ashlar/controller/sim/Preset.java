@@ -15,7 +15,8 @@ enum Preset {
   NETWORK,
   MIRRORS,
   ADOPTIONS,
-  EXPAND;
+  EXPAND,
+  CLOUD;
 
   /** A second one doubles the cost, and matters only where controllers fail over. */
   int controllers() {
@@ -35,6 +36,7 @@ enum Preset {
       case MIRRORS -> new MirrorScenario(run)::run;
       case NETWORK -> new NetworkScenario(run)::run;
       case ADOPTIONS -> new AdoptionScenario(run)::run;
+      case CLOUD -> new PoolClaimScenario(run)::run;
       case EXPAND -> new AutoExpandScenario(run)::run;
     };
   }

@@ -48,6 +48,7 @@ final class SafetyChecks {
           !volume.wanted
               || !volume.isGood(replica)
               || volume.writes == 0
+              || waitsForItsDisk(world, node, volume)
               || volume
                   .good()
                   .anyMatch(it -> it.node != node && it.node.up && stays(world, it.node, moved)),
@@ -55,5 +56,10 @@ final class SafetyChecks {
           node.id,
           volume);
     }
+  }
+
+  private static boolean waitsForItsDisk(World world, ModelNode node, Truth volume) {
+    return world.kubernetes.poolClaims.filter(it -> it.follows(node)).isPresent()
+        && world.claimOf(volume.id).filter(it -> it.replicas == 0).isPresent();
   }
 }

@@ -95,6 +95,19 @@ final class World {
   void deleteNode(ModelNode node) {
     node.stop();
     node.wipe();
+    removeNode(node);
+  }
+
+  /** A new machine under a deleted node's name. Its daemon has not started. */
+  ModelNode addNamesake(ModelNode deleted) {
+    ModelNode node = new ModelNode(this, deleted.id, deleted.zone, deleted.capacityBytes);
+    nodes.put(node.id, node);
+    deletedNodes.remove(node.id);
+    return node;
+  }
+
+  /** From Kubernetes; its disks keep their data. */
+  void removeNode(ModelNode node) {
     nodes.remove(node.id);
     deletedNodes.add(node.id);
     kubernetes.cordoned.remove(node.id);

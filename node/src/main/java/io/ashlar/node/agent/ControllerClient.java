@@ -2,6 +2,7 @@ package io.ashlar.node.agent;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.control.HostPort;
+import io.ashlar.control.v1.AdoptRequest;
 import io.ashlar.control.v1.GetDataKeyReply;
 import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.GetShareRequest;
@@ -13,6 +14,7 @@ import io.ashlar.control.v1.NodeAddress;
 import io.ashlar.control.v1.Pool;
 import io.ashlar.control.v1.RecordFormatRequest;
 import io.ashlar.control.v1.RecordKeyRequest;
+import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.control.v1.ShareDirectoryGrpc;
 import io.ashlar.control.v1.ShareView;
@@ -63,6 +65,7 @@ public final class ControllerClient implements AutoCloseable {
   private final Reports reports;
   private final HeartbeatListener listener;
   private final CompletableFuture<String> clusterId = new CompletableFuture<>();
+  private volatile Optional<AdoptRequest> claimedPool = Optional.empty();
 
   @GuardedBy("this")
   private final Map<String, ControllerConnection> connections = new TreeMap<>();
@@ -143,8 +146,11 @@ public final class ControllerClient implements AutoCloseable {
     }
 
     @Override
-    public void registered(String cluster) {
-      clusterId.complete(cluster);
+    public void registered(RegisterReply reply) {
+      if (reply.hasClaimedPool()) {
+        claimedPool = Optional.of(reply.getClaimedPool());
+      }
+      clusterId.complete(reply.getClusterId());
     }
 
     @Override
@@ -281,6 +287,12 @@ public final class ControllerClient implements AutoCloseable {
   /** Id of the cluster, known from the first registration on. */
   public CompletableFuture<String> clusterId() {
     return clusterId;
+  }
+
+  /** The pool that this node inherits with its name; known together with the cluster's id. */
+  @Internal
+  public Optional<AdoptRequest> claimedPool() {
+    return claimedPool;
   }
 
   /** One that answers, else any; once this is closed, one that is closed too. */

@@ -5,6 +5,7 @@ import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NodeAddress;
 import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.Pool;
+import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.control.v1.StoreAge;
 import io.ashlar.control.v1.VolumesGrpc;
@@ -40,7 +41,7 @@ final class ControllerConnection implements AutoCloseable {
 
     StoreAge storeAge();
 
-    void registered(String clusterId);
+    void registered(RegisterReply reply);
 
     /**
      * @param peers this controller's complete list; the reply may hold only the changes
@@ -162,11 +163,13 @@ final class ControllerConnection implements AutoCloseable {
   private void register() {
     RegisterRequest request =
         reports.registration().toBuilder().clearPools().addAllPools(reports.pools()).build();
-    String cluster = nodes().register(request).getClusterId();
+    RegisterReply reply = nodes().register(request);
     registered = true;
     registeredAddress = request.getReplicationAddress();
-    reports.registered(cluster);
-    LOG.info("event=registered address={} cluster={}", address, cluster);
+    reports.registered(reply);
+    if (!reply.hasClaimedPool()) {
+      LOG.info("event=registered address={} cluster={}", address, reply.getClusterId());
+    }
   }
 
   private NodesGrpc.NodesBlockingStub nodes() {

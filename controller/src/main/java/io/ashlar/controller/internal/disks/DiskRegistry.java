@@ -36,7 +36,14 @@ public final class DiskRegistry {
   /** In a large cluster, this stretches the interval instead of loading the store. */
   private static final int REFRESHES_PER_STEP = 2;
 
-  private record Heard(long instance, NodeDiskReport report, long atNanos) {}
+  private record Heard(long instance, NodeDiskReport report, String claimVolume, long atNanos) {
+    /** A node cannot report its claim while the holder pod is down, so the last one is kept. */
+    String claimVolumeOf(long disk, Optional<RecordedDisks.Disk> before) {
+      return report.getClaim().getDisk() == disk && !claimVolume.isEmpty()
+          ? claimVolume
+          : before.map(RecordedDisks.Disk::claimVolume).orElse("");
+    }
+  }
 
   /** From the cached records, so that a heartbeat visits no other node. */
   private record Index(Map<NodeId, RecordedDisks> byNode, Map<Long, List<NodeId>> byDisk) {}
@@ -65,8 +72,11 @@ public final class DiskRegistry {
     return index;
   }
 
-  public void report(NodeId node, long instance, NodeDiskReport report) {
-    heard.put(node, new Heard(instance, report, clock.nanos()));
+  /**
+   * @param claimVolume the PersistentVolume of the report's claim, or empty
+   */
+  public void report(NodeId node, long instance, NodeDiskReport report, String claimVolume) {
+    heard.put(node, new Heard(instance, report, claimVolume, clock.nanos()));
   }
 
   public Optional<NodeDiskReport> lastReport(NodeId node) {
@@ -200,7 +210,13 @@ public final class DiskRegistry {
         && one.stopped() == other.stopped()
         && one.claimants().equals(other.claimants())
         && one.disks().size() == other.disks().size()
-        && one.disks().stream().allMatch(it -> other.disk(it.id()).isPresent());
+        && one.disks().stream()
+            .allMatch(
+                it ->
+                    other
+                        .disk(it.id())
+                        .filter(same -> same.claimVolume().equals(it.claimVolume()))
+                        .isPresent());
   }
 
   /** Writes the node's last report into its record, unless that has a newer one. */
@@ -215,9 +231,14 @@ public final class DiskRegistry {
   /** Empty if the record is as new as the report, or must not change during an adoption. */
   private Optional<RecordedDisks> merged(NodeRecord node, Heard last) {
     RecordedDisks old = RecordedDisks.of(node);
+    boolean learnsClaim =
+        old.sequence() == last.report.getSequence()
+            && old.disks().stream()
+                .anyMatch(
+                    it -> !last.claimVolumeOf(it.id(), Optional.of(it)).equals(it.claimVolume()));
     boolean newer =
         old.instance() == last.instance
-            ? old.sequence() < last.report.getSequence()
+            ? old.sequence() < last.report.getSequence() || learnsClaim
             : node.instance() == last.instance;
     if (!newer || old.adoption().isPresent()) {
       return Optional.empty();
@@ -233,7 +254,8 @@ public final class DiskRegistry {
                 disk.getId(),
                 disk.getPool(),
                 disk.getDurableLsn(),
-                before.map(RecordedDisks.Disk::formerNodes).orElse(List.of())));
+                before.map(RecordedDisks.Disk::formerNodes).orElse(List.of()),
+                last.claimVolumeOf(disk.getId(), before)));
       }
     }
     // The node has returned with its disks, so whatever a claimant has relabelled is a copy.

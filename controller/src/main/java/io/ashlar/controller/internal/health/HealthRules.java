@@ -55,7 +55,7 @@ public final class HealthRules {
   private VolumeHealth assess(List<VolumeFault> reported) {
     List<Member> defective = members((_, presence) -> presence.isDefect());
     List<Member> remaining =
-        members((member, presence) -> !presence.isDefect() && !nodes.isDeleted(member.node()));
+        members((member, presence) -> !presence.isDefect() && !nodes.isGone(member));
     List<Member> verified =
         members(
             (member, presence) -> presence == Presence.PRESENT && nodes.isReachable(member.node()));

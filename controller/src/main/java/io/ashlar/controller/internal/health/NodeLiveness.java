@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.health;
 
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 
 /** What a controller knows of a node apart from its replicas. */
@@ -8,4 +9,7 @@ public interface NodeLiveness {
 
   /** Removed from the orchestrator, and not expected to return. */
   boolean isDeleted(NodeId node);
+
+  /** Whether the replica was deleted with its node. */
+  boolean isGone(Member member);
 }

@@ -1,6 +1,7 @@
 package io.ashlar.controller.internal.node;
 
 import io.ashlar.control.v1.AdoptReply;
+import io.ashlar.controller.internal.disks.ClaimedPools;
 import io.ashlar.controller.internal.disks.DiskRegistry;
 import io.ashlar.controller.internal.disks.Offer;
 import io.ashlar.controller.orchestrator.Events;
@@ -52,12 +53,23 @@ public final class AdoptionReconciler {
     refusedAtNanos.values().removeIf(at -> cluster.platform().nanos() - at > RETRY.toNanos());
     for (Offer offer : Offer.all(cluster.nodes())) {
       if (offer.isComplete()
-          && (offer.taken() || cluster.nodes().isDeleted(offer.from()))
+          && (offer.taken() || cluster.nodes().isDeleted(offer.from()) || hasClaimMoved(offer))
           && !refusedAtNanos.containsKey(offer)) {
         attempt(offer.from(), () -> begin(offer));
       }
     }
     registry.adoptions().keySet().forEach(from -> attempt(from, () -> advance(from)));
+  }
+
+  /** The old Node was deleted, though a new machine may have taken its name since. */
+  private boolean hasClaimMoved(Offer offer) {
+    ClaimedPools claims = cluster.nodes().claims();
+    return claims
+        .of(offer.from())
+        .filter(it -> it.disk().pool().equals(offer.pool()))
+        .filter(it -> claims.isAssigned(it.claim(), offer.to()))
+        .filter(it -> !claims.isAssigned(it.claim(), offer.from()))
+        .isPresent();
   }
 
   /** One adoption that cannot proceed must not hold up the others. */

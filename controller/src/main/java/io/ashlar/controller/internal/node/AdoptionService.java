@@ -2,7 +2,6 @@ package io.ashlar.controller.internal.node;
 
 import io.ashlar.control.v1.AdoptReply;
 import io.ashlar.control.v1.AdoptRequest;
-import io.ashlar.control.v1.PoolDisk;
 import io.ashlar.controller.internal.disks.DiskRegistry;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
@@ -131,15 +130,10 @@ public record AdoptionService(Cluster cluster) {
             .filter(it -> !it.id().equals(from.id()) && it.reachable())
             .anyMatch(it -> it.record().replicationAddress().equals(from.replicationAddress()));
     AdoptRequest.Builder request =
-        AdoptRequest.newBuilder()
-            .addLabels(from.id().value())
-            .addAllLabels(disks.claimants())
+        disks
+            .request(from.id(), pool)
             .setOwnerAddress(reused ? "" : from.replicationAddress())
             .setDryRun(dryRun);
-    for (RecordedDisks.Disk disk : disks.in(pool)) {
-      request.addDisks(
-          PoolDisk.newBuilder().setId(disk.id()).setPool(pool).setDurableLsn(disk.lsn()));
-    }
     try {
       return cluster.agents().adopt(to, request.build());
     } catch (AgentException failed) {

@@ -132,7 +132,7 @@ public final class ChangedVolumes implements AutoCloseable {
     return new NodeState(
         node.reachable(),
         directory.isHeard(id),
-        directory.isDeleted(id),
+        directory.isDeleted(id) && !directory.awaitsClaim(id),
         directory.failedClasses(id),
         node.stalledPools(),
         node.cutOff(),

@@ -250,6 +250,15 @@ public enum FindingCode {
       "Writes fail because a pool with a replica is full.",
       "Add a disk, delete snapshots or volumes, or run `fstrim`.",
       "troubleshooting.md#a-pool-is-full"),
+  POOL_CLAIM_RELEASED(
+      "A node uses the disk of a pool claim that is being deleted, or that the chart no longer"
+          + " lists.",
+      "Raise `pool.claimTemplate.count` again, or empty the node and delete it.",
+      "cloud-disks.md#remove-a-disk"),
+  POOL_CLAIM_WAITING(
+      "A pool claim has no node, or its node does not use the disk yet.",
+      "Add a node in the claim's zone, or read the events of the claim and its holder pod.",
+      "cloud-disks.md#replace-a-node"),
   POOL_FAILED(
       "No disk of a node's pool works.",
       "Add a working disk, or repair the failed one and restart the node daemon.",

@@ -242,7 +242,8 @@ public final class StatusService {
     backups.ifPresent(it -> all.addAll(new HistoryFindings(cluster, it, records, name).all()));
     RecoveredSnapshotFindings.of(records, name, samples.values()).ifPresent(all::add);
     Set<NodeId> expected = Offer.expected(cluster.nodes());
-    Predicate<NodeId> explained = lockedOut.or(expected::contains);
+    Predicate<NodeId> explained = lockedOut.or(expected::contains).or(cluster.nodes()::awaitsClaim);
+    all.addAll(new PoolClaimFindings(cluster.nodes()).all());
     all.addAll(DeclaredDiskFindings.of(cluster.nodes()));
     all.addAll(AdoptionFindings.of(cluster.nodes(), records, name));
     nodes.stream()

@@ -48,9 +48,10 @@ final class DrainObstacles {
                     !cluster.isSure(record)
                         || DrainPolicy.remaining(cluster.nodes(), drains, record)
                                 .filter(Member::inSync)
+                                .filter(member -> cluster.nodes().isReachable(member.node()))
                                 .filter(confirmed)
                                 .count()
-                            < record.spec().copiesToWrite())
+                            < needed(record, node))
             .toList();
     return unreadable(node)
         .or(() -> atRisk.stream().flatMap(it -> immovable(node, drains, it).stream()).findFirst())
@@ -76,7 +77,7 @@ final class DrainObstacles {
     if (record.exists() && cluster.health().of(record).available() == 0) {
       why = "has no reachable in-sync replica to copy from";
     } else if (DrainPolicy.remaining(cluster.nodes(), drains, record).count()
-        < record.spec().copiesToWrite()) {
+        < needed(record, node)) {
       Placement.Plan plan = ReplicaAddition.plan(cluster, drains, record, Set.of());
       if (!plan.chosen().isEmpty()) {
         return Optional.empty();
@@ -98,13 +99,17 @@ final class DrainObstacles {
                     + why)));
   }
 
-  private static Obstacle tooFewReplicas(NodeId node, VolumeRecord record) {
+  private int needed(VolumeRecord record, NodeId node) {
+    return DrainPolicy.needed(cluster.nodes(), record, node);
+  }
+
+  private Obstacle tooFewReplicas(NodeId node, VolumeRecord record) {
     return new Obstacle(
         Optional.of(record.id()),
         waiting(
             node,
             "volume %s has %d in-sync replicas on other nodes with a running drain guard"
-                .formatted(record.spec().name(), record.spec().copiesToWrite())));
+                .formatted(record.spec().name(), needed(record, node))));
   }
 
   private static Optional<Obstacle> nfsServer(NodeId node, List<VolumeRecord> volumes) {

@@ -7,6 +7,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.internal.Internal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,8 @@ import java.util.stream.Stream;
 /**
  * What a drain by the orchestrator requires: every volume stays writable without the nodes that may
  * be deleted next. Only as many replicas move as that takes, so a drain for a reboot usually moves
- * none. Stateless.
+ * none. A replica whose disk follows to the next node stays, even if its volume has to wait for it.
+ * Stateless.
  */
 public final class DrainPolicy {
   private DrainPolicy() {}
@@ -32,6 +34,15 @@ public final class DrainPolicy {
         && nodes.machine(node).filter(it -> it.cordoned() && it.drainProtected()).isPresent();
   }
 
+  /** How many in-sync replicas the volume needs on other nodes before this one may go. */
+  @Internal
+  public static int needed(NodeDirectory nodes, VolumeRecord record, NodeId node) {
+    List<Member> own = record.replicas().stream().filter(it -> it.node().equals(node)).toList();
+    return !own.isEmpty() && own.stream().allMatch(nodes.claims()::follows)
+        ? Math.min(record.spec().copiesToWrite(), record.spec().copies() - 1)
+        : record.spec().copiesToWrite();
+  }
+
   /** The replicas that outlast the drains under way, whether in sync yet or not. */
   public static Stream<Member> remaining(NodeDirectory nodes, VolumeRecord record) {
     return remaining(nodes, nodes.drains(), record);
@@ -41,8 +52,11 @@ public final class DrainPolicy {
     return record.replicas().stream()
         .filter(member -> member.state() != ReplicaState.FAILED)
         .filter(member -> !member.leaving() || isStranded(nodes, drains, record, member))
-        .filter(member -> nodes.isReachable(member.node()))
-        .filter(it -> !nodes.isCordoned(it.node()) || awaitsTurn(nodes, drains, it.node()));
+        .filter(member -> stays(nodes, drains, member.node()) || nodes.isInTransit(member));
+  }
+
+  private static boolean stays(NodeDirectory nodes, Drains drains, NodeId node) {
+    return nodes.isReachable(node) && (!nodes.isCordoned(node) || awaitsTurn(nodes, drains, node));
   }
 
   /**
@@ -81,13 +95,13 @@ public final class DrainPolicy {
     Drains drains = nodes.drains();
     return record.membership().members().stream()
         .filter(member -> !member.leaving() && isEvacuating(nodes, member.node()))
-        .filter(member -> !awaitsTurn(nodes, drains, member.node()))
+        .filter(member -> !awaitsTurn(nodes, drains, member.node()) && !nodes.isInTransit(member))
         .min(Comparator.comparing(Member::inSync))
         .filter(
-            _ ->
+            member ->
                 remaining(nodes, drains, record).filter(it -> !it.leaving()).count()
                         + Math.max(0, record.copiesMissing())
-                    < record.spec().copiesToWrite());
+                    < needed(nodes, record, member.node()));
   }
 
   /**

@@ -72,8 +72,7 @@ public final class ReplicaReplacement {
             .stalledDisk(member)
             .map(DependencyProblem::duration)
             .orElseGet(() -> cluster.nodes().unreachableFor(member.node()));
-    boolean broken =
-        cluster.nodes().hasFailedPool(member) || cluster.nodes().isDeleted(member.node());
+    boolean broken = cluster.nodes().hasFailedPool(member) || cluster.nodes().isGone(member);
     if (member.inSync()) {
       reinstated.remove(member.replica());
     }

@@ -1,5 +1,7 @@
 package io.ashlar.controller.state.internal;
 
+import io.ashlar.control.v1.AdoptRequest;
+import io.ashlar.control.v1.PoolDisk;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
@@ -33,19 +35,22 @@ public record RecordedDisks(
   /**
    * @param lsn its log was durable up to here, so a disk that recovers less is an outdated copy
    * @param formerNodes the nodes that it was adopted from, oldest first
+   * @param claimVolume the PersistentVolume of the pool claim that it is in, or empty
    */
   public record Disk(
       @StoredAs(value = "id", identity = true) long id,
       @StoredAs("pool") String pool,
       @StoredAs("lsn") long lsn,
-      @StoredAs("formerNodes") List<String> formerNodes) {
+      @StoredAs("formerNodes") List<String> formerNodes,
+      @StoredAs("claimVolume") String claimVolume) {
 
     public Disk {
       formerNodes = formerNodes == null ? List.of() : List.copyOf(formerNodes);
+      claimVolume = Objects.requireNonNullElse(claimVolume, "");
     }
 
     public Disk withFormerNodes(List<String> next) {
-      return new Disk(id, pool, lsn, next);
+      return new Disk(id, pool, lsn, next, claimVolume);
     }
   }
 
@@ -79,6 +84,18 @@ public record RecordedDisks(
 
   public Optional<Disk> disk(long id) {
     return disks.stream().filter(it -> it.id == id).findFirst();
+  }
+
+  /** What a node must find to take over a pool of {@code owner}. */
+  public AdoptRequest.Builder request(NodeId owner, String pool) {
+    AdoptRequest.Builder request =
+        AdoptRequest.newBuilder().addLabels(owner.value()).addAllLabels(claimants);
+    in(pool)
+        .forEach(
+            it ->
+                request.addDisks(
+                    PoolDisk.newBuilder().setId(it.id).setPool(pool).setDurableLsn(it.lsn)));
+    return request;
   }
 
   /** The pools with a disk that was adopted from this node. */

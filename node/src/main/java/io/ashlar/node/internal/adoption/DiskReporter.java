@@ -1,5 +1,6 @@
 package io.ashlar.node.internal.adoption;
 
+import io.ashlar.control.v1.ClaimReport;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NodeDiskReport;
@@ -93,6 +94,13 @@ public final class DiskReporter implements HeartbeatListener {
       LOG.warn("event=declared_disks_not_added reason=\"{}\"", reason);
     }
     report.setDeclarationProblem(reason);
+  }
+
+  synchronized void claim(ClaimReport claim) {
+    if (!report.hasClaim() || !claim.equals(report.getClaim())) {
+      LOG.info("event=pool_claim name={} problem=\"{}\"", claim.getName(), claim.getProblem());
+      report.setSequence(report.getSequence() + 1).setClaim(claim);
+    }
   }
 
   synchronized void problem(long disk, String reason) {

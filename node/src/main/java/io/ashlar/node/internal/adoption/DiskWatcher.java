@@ -2,6 +2,7 @@ package io.ashlar.node.internal.adoption;
 
 import io.ashlar.guard.RareLog;
 import io.ashlar.node.pool.DiskChanges;
+import io.ashlar.node.pool.internal.AttachedClaim;
 import io.ashlar.node.pool.internal.DeclaredDisks;
 import io.ashlar.node.pool.internal.DiskRouter;
 import io.ashlar.store.DiskIdentity;
@@ -17,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
-/** Adds the declared disks, and reads labels to find other nodes' disks. Has its own thread. */
+/**
+ * Adds the declared and claimed disks, and reads labels to find other nodes' disks. Has its own
+ * thread.
+ */
 public final class DiskWatcher implements AutoCloseable {
   private static final RareLog RARE = new RareLog(LoggerFactory.getLogger(DiskWatcher.class));
   private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -30,6 +34,8 @@ public final class DiskWatcher implements AutoCloseable {
   private final DeclaredDisks declared;
   private final Handover handover;
   private final DiskRouter disks;
+  private final Optional<Path> claims;
+  private final ClaimWatcher claim;
   private final DiskReporter reporter;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
@@ -38,11 +44,16 @@ public final class DiskWatcher implements AutoCloseable {
   private Optional<String> attempted = Optional.empty();
   private boolean applied;
 
+  /**
+   * @param claims where holder pods announce pool claims, if the node takes any
+   */
   public DiskWatcher(
-      DeclaredDisks declared, Handover handover, DiskRouter disks, DiskReporter reporter) {
+      DeclaredDisks declared, Optional<Path> claims, Handover handover, DiskReporter reporter) {
+    this.claims = claims;
+    this.claim = new ClaimWatcher(handover, declared.classes());
     this.declared = declared;
     this.handover = handover;
-    this.disks = disks;
+    this.disks = new DiskRouter(declared.classes());
     this.reporter = reporter;
   }
 
@@ -53,6 +64,9 @@ public final class DiskWatcher implements AutoCloseable {
 
   private void look() {
     try {
+      if (claims.isPresent()) {
+        reporter.claim(claim.step(AttachedClaim.find(claims.get())));
+      }
       boolean changed = applyDeclaration();
       Set<Path> own =
           disks.list().stream()

@@ -1,0 +1,149 @@
+package io.ashlar.controller.internal.disks;
+
+import io.ashlar.controller.internal.disks.PoolClaims.Claim;
+import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.env.Clock;
+import io.ashlar.model.NodeId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Gives each pool claim a node. A claim keeps its node until the Node object is deleted, so a disk
+ * is never detached from a running daemon. Runs on the leader, in one thread.
+ */
+public final class ClaimAssigner {
+  /** Nodes join one by one, and a new claim is bound to its first node's zone for good. */
+  private static final Duration SETTLE = Duration.ofSeconds(15);
+
+  /** The caches show a change of a label only after a delay. */
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  private final NodeDirectory nodes;
+  private final PoolClaims port;
+  private final Events events;
+  private final Clock clock;
+  private int knownNodes;
+  private long joinedAtNanos;
+  private long changedAtNanos;
+
+  public ClaimAssigner(NodeDirectory nodes, PoolClaims port, Events events, Clock clock) {
+    this.nodes = nodes;
+    this.port = port;
+    this.events = events;
+    this.clock = clock;
+    this.joinedAtNanos = clock.nanos();
+    this.changedAtNanos = clock.nanos();
+  }
+
+  /** Makes at most one change. */
+  public void step() {
+    int count = nodes.all().size();
+    joinedAtNanos = count > knownNodes ? clock.nanos() : joinedAtNanos;
+    knownNodes = count;
+    if (!nodes.haveSpoken() || clock.nanos() - changedAtNanos < PAUSE.toNanos()) {
+      return;
+    }
+    Map<NodeId, String> assigned = new TreeMap<>(port.assignments());
+    List<Claim> claims = port.all();
+    Optional<NodeId> wrong =
+        assigned.keySet().stream().filter(it -> !mayKeep(it, assigned, claims)).findFirst();
+    if (wrong.isPresent()) {
+      change(wrong.get(), Optional.of(assigned.get(wrong.get())), Optional.empty());
+      return;
+    }
+    // Claims with data go first, so that a new one does not take the node that they need.
+    for (Claim claim : claims.stream().sorted(Comparator.comparing(it -> !it.isBound())).toList()) {
+      Optional<NodeId> node =
+          claim.deleting() || assigned.containsValue(claim.name())
+              ? Optional.empty()
+              : choose(claim, assigned);
+      if (node.isPresent()) {
+        change(node.get(), Optional.empty(), Optional.of(claim.name()));
+        events.node(
+            node.get(),
+            Events.normal("PoolClaimAssigned", "The node gets the disk of claim %s", claim.name()));
+        return;
+      }
+    }
+  }
+
+  private void change(NodeId node, Optional<String> expected, Optional<String> claim) {
+    changedAtNanos = clock.nanos();
+    port.assign(node, expected, claim);
+  }
+
+  /** Two leaders, or a copied label, can give a claim two nodes. */
+  private boolean mayKeep(NodeId node, Map<NodeId, String> assigned, List<Claim> claims) {
+    String name = assigned.get(node);
+    return claims.stream().anyMatch(it -> it.name().equals(name))
+        && assigned.keySet().stream()
+            .filter(it -> assigned.get(it).equals(name))
+            .min(
+                Comparator.comparing((NodeId it) -> !isAttached(name, it))
+                    .thenComparing(it -> !owns(name, it)))
+            .equals(Optional.of(node));
+  }
+
+  private boolean isAttached(String claim, NodeId node) {
+    return nodes.isReachable(node)
+        && nodes
+            .disks()
+            .lastReport(node)
+            .filter(it -> it.getClaim().getName().equals(claim))
+            .isPresent();
+  }
+
+  private boolean owns(String claim, NodeId node) {
+    return nodes.claims().of(node).filter(it -> it.claim().name().equals(claim)).isPresent();
+  }
+
+  private Optional<NodeId> choose(Claim claim, Map<NodeId, String> assigned) {
+    List<NodeId> owners =
+        nodes.all().stream().map(NodeStatus::id).filter(it -> owns(claim.name(), it)).toList();
+    List<NodeId> running = owners.stream().filter(nodes::isReachable).toList();
+    Optional<NodeId> namesake =
+        (running.isEmpty() ? owners : running)
+            .stream().filter(it -> !assigned.containsKey(it) && suits(claim, it)).findFirst();
+    if (namesake.isPresent()
+        || !running.isEmpty()
+        || (!claim.isBound() && clock.nanos() - joinedAtNanos < SETTLE.toNanos())) {
+      return namesake;
+    }
+    return nodes.all().stream()
+        .filter(it -> !assigned.containsKey(it.id()) && isFree(it) && suits(claim, it.id()))
+        .min(Comparator.comparingLong(it -> claimsInZoneOf(it.id(), assigned)))
+        .map(NodeStatus::id);
+  }
+
+  private boolean suits(Claim claim, NodeId node) {
+    return nodes.machine(node).filter(it -> claim.suits().test(node, it.labels())).isPresent();
+  }
+
+  private boolean isFree(NodeStatus node) {
+    return node.reachable()
+        && nodes.isActive(node.id())
+        && !nodes.isCordoned(node.id())
+        && !node.isLabelledComputeOnly()
+        && nodes.disks().of(node.id()).disks().isEmpty()
+        && nodes
+            .disks()
+            .lastReport(node.id())
+            .filter(it -> it.hasClaim() && it.getDisksCount() == 0)
+            .isPresent();
+  }
+
+  private long claimsInZoneOf(NodeId node, Map<NodeId, String> assigned) {
+    return assigned.keySet().stream().filter(it -> zoneOf(it).equals(zoneOf(node))).count();
+  }
+
+  private Optional<String> zoneOf(NodeId node) {
+    return nodes.machine(node).map(it -> it.labels().get(PlacementRequest.ZONE));
+  }
+}

@@ -1,0 +1,57 @@
+package io.ashlar.controller.kubernetes;
+
+import io.ashlar.model.NodeId;
+import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
+import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The nodes that can attach a PersistentVolume. Pure.
+ *
+ * @param terms of its node affinity; none allows every node
+ * @param portable whether only zones and regions confine it. Any other key may name one machine
+ */
+record VolumeTopology(List<NodeSelectorTerm> terms, boolean portable) {
+  static VolumeTopology of(PersistentVolume volume) {
+    List<NodeSelectorTerm> terms =
+        Optional.ofNullable(volume.getSpec().getNodeAffinity())
+            .map(it -> it.getRequired())
+            .map(it -> it.getNodeSelectorTerms())
+            .orElse(List.of());
+    return new VolumeTopology(
+        terms,
+        volume.getSpec().getHostPath() == null && terms.stream().allMatch(VolumeTopology::isZonal));
+  }
+
+  private static boolean isZonal(NodeSelectorTerm term) {
+    return term.getMatchFields().isEmpty()
+        && term.getMatchExpressions().stream()
+            .allMatch(it -> it.getKey().endsWith("/zone") || it.getKey().endsWith("/region"));
+  }
+
+  boolean suits(NodeId node, Map<String, String> labels) {
+    return terms.isEmpty()
+        || terms.stream()
+            .anyMatch(
+                term ->
+                    matchAll(term.getMatchExpressions(), labels)
+                        && matchAll(term.getMatchFields(), Map.of("metadata.name", node.value())));
+  }
+
+  private static boolean matchAll(List<NodeSelectorRequirement> all, Map<String, String> values) {
+    return all.stream().allMatch(it -> matches(it, Optional.ofNullable(values.get(it.getKey()))));
+  }
+
+  private static boolean matches(NodeSelectorRequirement requirement, Optional<String> value) {
+    return switch (requirement.getOperator()) {
+      case "In" -> value.filter(requirement.getValues()::contains).isPresent();
+      case "NotIn" -> value.filter(requirement.getValues()::contains).isEmpty();
+      case "Exists" -> value.isPresent();
+      case "DoesNotExist" -> value.isEmpty();
+      default -> false;
+    };
+  }
+}

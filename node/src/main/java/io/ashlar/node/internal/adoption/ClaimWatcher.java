@@ -1,0 +1,98 @@
+package io.ashlar.node.internal.adoption;
+
+import io.ashlar.control.v1.ClaimReport;
+import io.ashlar.node.pool.DiskChanges;
+import io.ashlar.node.pool.DiskRefusal;
+import io.ashlar.node.pool.internal.AttachedClaim;
+import io.ashlar.node.pool.internal.DiskClasses;
+import io.ashlar.node.pool.internal.DiskRouter;
+import io.ashlar.store.DiskIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Makes the device of the node's pool claim a disk if it is blank. Another node's disk is left for
+ * an adoption, and nothing is ever erased. Blocking; one thread at a time.
+ */
+final class ClaimWatcher {
+  private final Handover handover;
+  private final DiskClasses classes;
+
+  /** The claim whose disk is in a pool, so that its label need not be read again. */
+  private Optional<AttachedClaim> used = Optional.empty();
+
+  private long usedDisk;
+
+  ClaimWatcher(Handover handover, DiskClasses classes) {
+    this.handover = handover;
+    this.classes = classes;
+  }
+
+  ClaimReport step(Optional<AttachedClaim> attached) throws IOException, InterruptedException {
+    if (attached.isEmpty()) {
+      used = attached;
+      return ClaimReport.getDefaultInstance();
+    }
+    AttachedClaim claim = attached.get();
+    ClaimReport.Builder report = ClaimReport.newBuilder().setName(claim.name());
+    if (!used.equals(attached) || !isInPool(usedDisk)) {
+      used = Optional.empty();
+      Optional<DiskIdentity> label = labelOf(claim.device());
+      if (label.isEmpty()) {
+        report.setProblem(format(claim.device()));
+        label = labelOf(claim.device());
+      }
+      usedDisk = label.map(DiskIdentity::diskId).orElse(0L);
+      if (label.isPresent() && !isInPool(usedDisk)) {
+        report.setProblem(describe(claim.device(), label.get()));
+      } else if (label.isPresent()) {
+        used = attached;
+      }
+    }
+    if (used.isPresent()) {
+      claim.markUsed();
+    }
+    return report.setDisk(usedDisk).build();
+  }
+
+  private Optional<DiskIdentity> labelOf(Path device) throws IOException {
+    return Optional.ofNullable(handover.settings().labelled(List.of(device), Set.of()).get(device));
+  }
+
+  private boolean isInPool(long disk) throws InterruptedException {
+    for (DiskChanges pool : classes.pools().values()) {
+      if (pool.includes(disk)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns why it was refused, or an empty text. */
+  private String format(Path device) throws InterruptedException {
+    try {
+      var _ =
+          new DiskRouter(classes)
+              .add(device, /* fileBytes= */ 0, /* erase= */ false, Optional.empty());
+      return "";
+    } catch (DiskRefusal refused) {
+      return refused.getMessage();
+    }
+  }
+
+  private String describe(Path device, DiskIdentity label) {
+    String what;
+    if (!label.cluster().equals(handover.cluster())) {
+      what = "a disk of another cluster";
+    } else if (label.node().equals(handover.self())) {
+      what = "a former disk of this node";
+    } else {
+      what = "a disk of node %s that has not been adopted".formatted(label.node());
+    }
+    return "%s is %s. If its data is not needed, 'ashlar disk add --node %s --erase %s' reuses it"
+        .formatted(device, what, handover.self(), device);
+  }
+}

@@ -1,0 +1,197 @@
+package io.ashlar.sanity.kubernetes;
+
+import static io.ashlar.sanity.cluster.Report.line;
+import static io.ashlar.sanity.cluster.Report.say;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Pools in claims of another class: every storage node is replaced, and the disks follow. */
+@NeedsMachines("powers nodes off")
+final class CloudDisksTest extends KubernetesScenario {
+  private static final String CLAIM = "ashlar.io/pool-claim";
+  private static final String INCARNATIONS = ".status.record.membership.members[*].incarnation";
+  private static final Pattern RESYNC = Pattern.compile("event=resync_done .*bytes=([0-9]+)");
+  private static final int RECORD_BYTES = 4096;
+
+  @TempDir Path directory;
+  private Writer single;
+  private Writer replicated;
+
+  @Test
+  void disksFollowTheirNodesGrowAndOutliveTheChart() throws Exception {
+    try (CloudDisks cloud = new CloudDisks(kube, directory)) {
+      cloud.create(2, "2G");
+      install();
+      String incarnations = incarnations();
+
+      List<String> first = storageNodes();
+      String spare = Kube.NODES.stream().filter(it -> !first.contains(it)).findAny().orElseThrow();
+      replace(first.get(0), spare);
+      replace(first.get(1), first.get(0));
+      // With no other candidate, the disk waits for the machine that returns under the same name.
+      kube.kubectl("label", "node", first.get(1), "ashlar.io/computeonly=true");
+      replace(spare, spare);
+      assertThat(incarnations()).as("no replica was built anew").isEqualTo(incarnations);
+
+      growAndScaleDown(cloud);
+      single.delete();
+      replicated.delete();
+      await(
+          "the volumes are deleted",
+          () -> kube.kubectl("get", "volumeattachments", "-o", "name").isEmpty());
+      kube.helm("uninstall", "ashlar");
+      await("the holders have ended", () -> kube.pods(CLAIM).isEmpty());
+      assertThat(claims(".status.phase}{.items[*].metadata.deletionTimestamp"))
+          .isEqualTo("Bound Bound");
+    }
+  }
+
+  private void install() throws Exception {
+    kube.kubectl("label", "nodes", "--all", CloudDisks.ZONE);
+    installation.install(
+        kube.top(),
+        NO_WARM_UP,
+        "pool.claimTemplate.storageClassName=cloud,pool.claimTemplate.count=2,pool.claimTemplate.size=2Gi");
+    await(
+        "the claims are in use",
+        () -> storageNodes().size() == 2 && !status().contains("ool claim"));
+    say(kube.kubectl("get", "nodes", "-L", CLAIM));
+    single =
+        new Writer(kube, "single", false).start("ashlar", "128Mi", "{ashlar.io/replicas: \"0\"}");
+    replicated = new Writer(kube, "replicated", true).start("ashlar", "128Mi");
+    // Data that a resync must not copy again.
+    kube.kubectl(
+        "exec",
+        replicated.pod(),
+        "--",
+        "dd",
+        "if=/dev/urandom",
+        "of=/data",
+        "bs=1M",
+        "seek=16",
+        "count=100",
+        "conv=fsync,notrunc");
+  }
+
+  /** As a node pool does, with no step of Ashlar's own. */
+  private void replace(String old, String heir) throws Exception {
+    String claim = claimOf(old);
+    Instant begin = Instant.now();
+    double drained = await("the drain ends", () -> drain(old, 110).contains("drained"));
+    replicated.awaitAcksSince(System.currentTimeMillis(), SETTLE.toSeconds());
+    long acknowledged = replicated.acks().count();
+    long start = System.nanoTime();
+    kube.machine("poweroff", old);
+    kube.kubectl("delete", "node", old);
+    kube.machine("wipe", old);
+    if (heir.equals(old)) {
+      await("status says what the disk waits for", () -> status().contains("has no node"));
+      assertThat(status()).doesNotContain("Data was lost");
+      join(old);
+    }
+    await(heir + " has the claim", () -> claimOf(heir).equals(claim));
+    await(
+        heir + " has the replica",
+        () ->
+            volumes.nodesOfCopies(replicated.volume()).contains(heir)
+                && !status().contains("ool claim"));
+    awaitState(replicated.volume(), "Healthy");
+    long written = (replicated.acks().count() - acknowledged) * RECORD_BYTES;
+    long resynced = resyncedSince(begin);
+    say(
+        line(
+            "  %s to %s: drained in %.0f s, in sync %.0f s after the power-off, %d bytes resynced"
+                + " for %d written",
+            old, heir, drained, (System.nanoTime() - start) / 1e9, resynced, written));
+    assertThat(resynced).isPositive().isLessThanOrEqualTo(2 * written);
+    if (!heir.equals(old)) {
+      join(old);
+    }
+    installation.awaitReady();
+    verify(single);
+    verify(replicated);
+    assertThat(single.acks().all())
+        .as("a blank volume would restart the numbering")
+        .extracting(Acks.Ack::number)
+        .doesNotHaveDuplicates();
+  }
+
+  private void join(String node) throws Exception {
+    kube.machine("start", node);
+    await(node + " has joined", () -> isReady(node));
+    kube.kubectl("label", "node", node, CloudDisks.ZONE);
+  }
+
+  private void growAndScaleDown(CloudDisks cloud) throws Exception {
+    String before = ashlar("disk", "list", "--all-nodes");
+    installation.beginUpgrade("pool.claimTemplate.size=3Gi");
+    assertThat(claims(".spec.resources.requests.storage")).isEqualTo("3Gi 3Gi");
+    cloud.grow("3G");
+    await(
+        "the pools have grown",
+        () ->
+            nodeLogs(Instant.EPOCH).lines().filter(it -> it.contains("event=disk_grown")).count()
+                == 2);
+    say(before + ashlar("disk", "list", "--all-nodes"));
+
+    installation.beginUpgrade("pool.claimTemplate.count=1");
+    await("status warns of the released disk", () -> status().contains("no longer lists it"));
+    say(status());
+    assertThat(kube.pods(CLAIM)).as("a holder waits while its disk is in use").hasSize(2);
+    verify(single);
+    verify(replicated);
+    awaitState(replicated.volume(), "Healthy");
+  }
+
+  private String status() throws Exception {
+    return ashlar("status");
+  }
+
+  private List<String> storageNodes() throws Exception {
+    return kube.kubectl("get", "nodes", "-l", CLAIM, "-o", "name")
+        .lines()
+        .map(it -> it.substring("node/".length()))
+        .toList();
+  }
+
+  private String claimOf(String node) throws Exception {
+    return kube.field("node/" + node, ".metadata.labels.ashlar\\.io/pool-claim");
+  }
+
+  private String claims(String field) throws Exception {
+    return kube.kubectl("get", "pvc", "-l", CLAIM, "-o", "jsonpath={.items[*]" + field + "}");
+  }
+
+  private String incarnations() throws Exception {
+    return volumes.field(single.volume(), INCARNATIONS)
+        + " "
+        + volumes.field(replicated.volume(), INCARNATIONS);
+  }
+
+  private long resyncedSince(Instant time) throws Exception {
+    return RESYNC
+        .matcher(nodeLogs(time))
+        .results()
+        .mapToLong(it -> Long.parseLong(it.group(1)))
+        .sum();
+  }
+
+  /** A deleted node's pod is listed for another minute. */
+  private String nodeLogs(Instant since) throws Exception {
+    return kube.kubectl(
+        "logs",
+        "-l",
+        "app.kubernetes.io/component=node",
+        "-c",
+        "node",
+        "--tail=-1",
+        "--ignore-errors",
+        "--since-time=" + since);
+  }
+}
