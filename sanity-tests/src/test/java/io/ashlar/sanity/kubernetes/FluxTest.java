@@ -3,21 +3,13 @@ package io.ashlar.sanity.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.FeatureLevel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Flux deploys Ashlar and an application from buckets, and is never suspended. */
 @NeedsMachines("loads images, and runs MinIO in the cluster's network")
-final class FluxTest extends EcosystemScenario {
-  private static final String FLUX = "flux-system";
-
-  private Path folder;
+final class FluxTest extends FluxScenario {
   private String claimUid;
 
   FluxTest() {
@@ -25,9 +17,7 @@ final class FluxTest extends EcosystemScenario {
   }
 
   @BeforeAll
-  void install(@TempDir Path temporary) throws Exception {
-    folder = temporary;
-    minio = new ClusterMinio(kube, folder, 9002);
+  void install() throws Exception {
     minio.start("charts", "apps");
 
     minio.client(
@@ -36,51 +26,14 @@ final class FluxTest extends EcosystemScenario {
         "s3/charts/previous");
     minio.client(
         "mirror", kube.top().resolve("deploy/helm/ashlar").toString(), "s3/charts/current");
-    installFlux();
+    installFlux("charts", "apps");
     release("previous", 1);
     createNamespace(namespace);
-    commit("400Mi");
-    kube.apply(
-        """
-        apiVersion: kustomize.toolkit.fluxcd.io/v1
-        kind: Kustomization
-        metadata: {name: wiki, namespace: flux-system}
-        spec: {interval: 5s, force: true, prune: true, sourceRef: {kind: Bucket, name: apps}}
-        """);
+    commitApp("400Mi");
+    startKustomization();
     awaitApp();
     claimUid = field("pvc/data", ".metadata.uid");
     shell("echo first >/data/page; sync -f /data");
-  }
-
-  private void installFlux() throws Exception {
-    Path manifests = load("flux").resolve("manifests");
-    createNamespace(FLUX);
-    kube.apply(
-        """
-        apiVersion: rbac.authorization.k8s.io/v1
-        kind: ClusterRoleBinding
-        metadata: {name: flux}
-        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}
-        subjects: [{kind: ServiceAccount, name: default, namespace: flux-system}]
-        ---
-        apiVersion: v1
-        kind: Secret
-        metadata: {name: minio, namespace: flux-system}
-        stringData: {accesskey: %s, secretkey: %s}
-        """
-            .formatted(ClusterMinio.ACCESS_KEY, ClusterMinio.SECRET_KEY));
-    kube.kubectl("-n", FLUX, "apply", "--server-side", "-f", manifests.toString());
-    kube.kubectl("-n", FLUX, "rollout", "status", "deployment");
-    for (String bucket : List.of("charts", "apps")) {
-      kube.apply(
-          """
-          apiVersion: source.toolkit.fluxcd.io/v1
-          kind: Bucket
-          metadata: {name: %1$s, namespace: flux-system}
-          spec: {provider: generic, bucketName: %1$s, endpoint: "%2$s", insecure: true, secretRef: {name: minio}, interval: 5s}
-          """
-              .formatted(bucket, minio.address()));
-    }
   }
 
   @Test
@@ -112,11 +65,8 @@ final class FluxTest extends EcosystemScenario {
     eventually(
         "the status reports it", () -> ashlar("status", "-o", "json").contains("ManifestOutdated"));
 
-    String revision = fieldIn(FLUX, "kustomization/wiki", ".status.lastAppliedRevision");
-    commit("800Mi");
-    eventually(
-        "Flux has the new size",
-        () -> !fieldIn(FLUX, "kustomization/wiki", ".status.lastAppliedRevision").equals(revision));
+    commitApp("800Mi");
+    reconcile();
     app("annotate", "pvc/data", "ashlar.io/manifest-outdated-", "kustomize.toolkit.fluxcd.io/ssa-");
     assertIntactAfterReconciling();
     eventually(
@@ -167,7 +117,7 @@ final class FluxTest extends EcosystemScenario {
   }
 
   /** XFS, because a mounted ext4 grows only with CAP_SYS_RESOURCE, which test hosts may lack. */
-  private void commit(String size) throws Exception {
+  private void commitApp(String size) throws Exception {
     String manifests =
         """
         apiVersion: storage.k8s.io/v1
@@ -185,28 +135,11 @@ final class FluxTest extends EcosystemScenario {
         %s\
         """
             .formatted(size, deployment("data"));
-    minio.client(
-        "cp", Files.writeString(folder.resolve("wiki.yaml"), manifests).toString(), "s3/apps");
+    commit("wiki", manifests);
   }
 
   private void assertIntactAfterReconciling() throws Exception {
-    String request = Instant.now().toString();
-    kube.kubectl(
-        "-n",
-        FLUX,
-        "annotate",
-        "--overwrite",
-        "kustomization/wiki",
-        "reconcile.fluxcd.io/requestedAt=" + request);
-    eventually(
-        "Flux has reconciled",
-        () ->
-            fieldIn(FLUX, "kustomization/wiki", ".status.lastHandledReconcileAt").equals(request)
-                && fieldIn(
-                        FLUX,
-                        "kustomization/wiki",
-                        ".status.conditions[?(@.type==\"Ready\")].status")
-                    .equals("True"));
+    reconcile();
     assertThat(field("pvc/data", ".metadata.uid")).isEqualTo(claimUid);
     assertThat(field("pvc/data", ".metadata.deletionTimestamp")).isEmpty();
     assertThat(shell("cat /data/page")).isEqualTo("first");
