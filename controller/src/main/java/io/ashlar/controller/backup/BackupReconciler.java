@@ -213,7 +213,7 @@ final class BackupReconciler {
     cluster
         .volume(volume.id())
         .filter(it -> it.value().membership().attachment().isEmpty())
-        .filter(it -> !it.value().snapshots().deletionUntold() || hasReachableReplica(it.value()))
+        .filter(it -> !it.value().snapshots().deletionUntold())
         .ifPresent(
             it ->
                 cluster
@@ -221,11 +221,6 @@ final class BackupReconciler {
                     .swap(
                         it,
                         it.value().withSnapshots(it.value().snapshots().withDeletionUntold(true))));
-  }
-
-  private boolean hasReachableReplica(VolumeRecord volume) {
-    return volume.replicas().stream()
-        .anyMatch(it -> it.inSync() && cluster.nodes().isReachable(it.node()));
   }
 
   private static boolean isMountDrill(BackupRecord backup) {

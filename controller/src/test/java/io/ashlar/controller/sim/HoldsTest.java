@@ -7,6 +7,9 @@ import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleSpec;
@@ -14,9 +17,12 @@ import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +91,27 @@ final class HoldsTest {
     passNights(2);
     assertThat(target.of(goes)).isEmpty();
     assertThat(target.of(stays)).hasSize(5);
+  }
+
+  @Test
+  void aGroupSnapshotKeepsItsFirstMemberWhileItIsRetried() {
+    VolumeId volume = claim("db", Map.of());
+    site.stopPod(volume);
+    timeline.runUntilCalm();
+    Cluster cluster = site.world.controllers.any().cluster();
+    Set<Integer> taken = new HashSet<>();
+    for (int retry = 0; retry < 12; retry++) {
+      String group = "group-" + retry;
+      String key = cluster.volume(volume).orElseThrow().key();
+      cluster.volumes().update(key, it -> SnapshotChanges.wantedInGroup(it, "all", group, 0));
+      IntStream.range(0, 10).forEach(_ -> timeline.run(Duration.ofSeconds(2)));
+      VolumeRecord record = cluster.volume(volume).orElseThrow().value();
+      taken.add(SnapshotChanges.inGroup(record, group).orElseThrow().number());
+    }
+    assertThat(taken).hasSize(1);
+
+    timeline.runUntilCalm();
+    assertThat(cluster.volume(volume).orElseThrow().value().snapshots().all()).isEmpty();
   }
 
   @Test

@@ -38,7 +38,9 @@ public final class SnapshotReconciler {
   private final SnapshotRelease release;
 
   /** When each hidden snapshot was first seen unused, by this controller's clock. */
-  private final Map<Hidden, Long> unusedSinceNanos = new ConcurrentHashMap<>();
+  private final Map<Hidden, Unused> unusedSince = new ConcurrentHashMap<>();
+
+  private record Unused(String group, long nanos) {}
 
   private record Hidden(VolumeId volume, long number) {}
 
@@ -50,7 +52,7 @@ public final class SnapshotReconciler {
 
   /** The volume is being deleted. */
   public void forget(VolumeId volume) {
-    unusedSinceNanos.keySet().removeIf(snapshot -> snapshot.volume().equals(volume));
+    unusedSince.keySet().removeIf(snapshot -> snapshot.volume().equals(volume));
   }
 
   public boolean wanted(VolumeRecord record) {
@@ -160,10 +162,17 @@ public final class SnapshotReconciler {
             .toList();
     Hidden key = new Hidden(record.id(), snapshot.number());
     if (made.isEmpty()) {
-      long since = unusedSinceNanos.computeIfAbsent(key, first -> clock.nanos());
-      return clock.nanos() - since > UNUSED_MAX.toNanos();
+      // Each retry of a group renews it, or the members of a slow group would expire in turn.
+      Unused since =
+          unusedSince.compute(
+              key,
+              (_, old) ->
+                  old != null && old.group().equals(snapshot.group())
+                      ? old
+                      : new Unused(snapshot.group(), clock.nanos()));
+      return clock.nanos() - since.nanos() > UNUSED_MAX.toNanos();
     }
-    unusedSinceNanos.remove(key);
+    unusedSince.remove(key);
     return made.stream().noneMatch(VolumeRecord::needsSource);
   }
 
