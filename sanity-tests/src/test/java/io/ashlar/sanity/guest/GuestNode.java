@@ -134,8 +134,11 @@ public final class GuestNode implements AutoCloseable {
     return guest.run("cat /run/node.log");
   }
 
+  /** Under emulation, the first scrape can outlast the server's time limit for a request. */
   public String metrics() throws IOException, InterruptedException {
-    return guest.onHost("curl -sf --noproxy '*' http://$1:7435/metrics", guest.address());
+    return guest.onHost(
+        "curl -sf --retry 3 --retry-all-errors --noproxy '*' http://$1:7435/metrics",
+        guest.address());
   }
 
   @Override
