@@ -70,7 +70,8 @@ record ReplicaTransfer(Cluster cluster, Events events, NodeId from, NodeId to, S
       return;
     }
     log.info("volume follows adopted disks volume={} node={} from={}", next.id(), to, from);
-    if (cluster.nodes().disks().dependsOnOriginals(volume.value().membership(), from, pool)) {
+    if (cluster.nodes().disks().dependsOnOriginals(volume.value().membership(), from, pool)
+        && !hasSameClaim()) {
       events.volume(
           next.id(),
           Events.warning(
@@ -81,6 +82,17 @@ record ReplicaTransfer(Cluster cluster, Events events, NodeId from, NodeId to, S
               to,
               from));
     }
+  }
+
+  /** Then the disk is no copy. */
+  private boolean hasSameClaim() {
+    return cluster
+        .nodes()
+        .claims()
+        .of(from)
+        .filter(it -> it.disk().pool().equals(pool))
+        .filter(it -> cluster.nodes().claims().isAssigned(it.claim(), to))
+        .isPresent();
   }
 
   /**
