@@ -73,6 +73,7 @@ record ControlPlaneSetup(NodeConfig config, StateDir stateDir) {
             stateDir.cluster().isPresent()
                 ? ""
                 : DiskClusterId.find(config.disks(), config.node()).orElse(""))
+        .setAwaitsClaimedPool(config.poolClaims().isPresent() && stateDir.cluster().isEmpty())
         .setClusterId(stateDir.cluster().orElse(""))
         .build();
   }

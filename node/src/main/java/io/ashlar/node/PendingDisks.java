@@ -65,6 +65,7 @@ final class PendingDisks {
             inherited.get());
       }
       node.stateDir.keepCluster(id);
+      controller.claimedPoolTaken();
       return id;
     } catch (ExecutionException e) {
       throw new IOException("cannot learn the cluster's id", e);

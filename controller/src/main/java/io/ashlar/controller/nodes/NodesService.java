@@ -92,10 +92,10 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
         cluster.join(request.getNodeId(), request.getClusterId(), request.getDiskClusterId());
     NodeRecord node = ControlMapping.node(request);
     RegisterReply.Builder reply = RegisterReply.newBuilder().setClusterId(clusterId);
-    if (request.getClusterId().isEmpty() && request.getPoolsCount() == 0) {
+    if (request.getAwaitsClaimedPool()) {
       nodes.claims().inheritedBy(node.id()).ifPresent(reply::setClaimedPool);
     }
-    // Until it has opened that pool it stays unreachable, or its replicas would count as available.
+    // Until it has taken that pool it stays unreachable, or its replicas would count as available.
     if (!reply.hasClaimedPool()) {
       features.ifPresent(
           gate ->

@@ -200,9 +200,12 @@ final class ModelNode {
 
   /** What a new machine's daemon does first. Empty if it is refused. */
   Optional<RegisterReply> registerBeforeOpening(SimController controller) {
+    RegisterRequest request =
+        registration(List.of(Pool.newBuilder().setName(DiskClass.DEFAULT).build())).toBuilder()
+            .setAwaitsClaimedPool(true)
+            .build();
     try {
-      return Optional.of(
-          World.call(reply -> controller.nodes().register(registration(List.of()), reply)));
+      return Optional.of(World.call(reply -> controller.nodes().register(request, reply)));
     } catch (RefusedException | ClusterStore.StoreException failed) {
       world.count("registrations_refused");
       return Optional.empty();

@@ -295,6 +295,12 @@ public final class ControllerClient implements AutoCloseable {
     return claimedPool;
   }
 
+  /** Lets the controllers register the node. Call before any {@link #advertise}. */
+  @Internal
+  public void claimedPoolTaken() {
+    reports.registration = reports.registration().toBuilder().clearAwaitsClaimedPool().build();
+  }
+
   /** One that answers, else any; once this is closed, one that is closed too. */
   ControllerConnection connection() {
     ControllerConnection first = favourite;

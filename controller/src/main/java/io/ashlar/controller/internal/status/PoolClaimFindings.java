@@ -16,6 +16,9 @@ import java.util.Optional;
 record PoolClaimFindings(NodeDirectory nodes) {
   private static final String GIVE_UP =
       " Only if its disk is lost for good, delete the claim: that gives up its replicas.";
+  private static final String ERASE =
+      " No node's record has this disk. Only if its data is not needed, 'ashlar disk add --erase'"
+          + " reuses it.";
 
   List<Finding> all() {
     List<Finding> all = new ArrayList<>();
@@ -55,9 +58,12 @@ record PoolClaimFindings(NodeDirectory nodes) {
     return claims().of(node).filter(it -> it.claim().name().equals(claim.name())).isPresent();
   }
 
+  private List<NodeId> owners(Claim claim) {
+    return nodes.all().stream().map(NodeStatus::id).filter(it -> owns(claim, it)).toList();
+  }
+
   private Finding unassigned(Claim claim) {
-    List<NodeId> owners =
-        nodes.all().stream().map(NodeStatus::id).filter(it -> owns(claim, it)).toList();
+    List<NodeId> owners = owners(claim);
     return new Finding(
         owners.isEmpty() ? Severity.INFO : Severity.WARNING,
         FindingCode.POOL_CLAIM_WAITING,
@@ -96,7 +102,8 @@ record PoolClaimFindings(NodeDirectory nodes) {
         "Node %s does not use the disk of pool claim %s yet%s."
             .formatted(node, claim.name(), problem.map(": "::concat).orElse("")),
         "Attaching a disk can take minutes. The events of the claim and of its holder pod say what"
-            + " they wait for.",
+            + " they wait for."
+            + (problem.isPresent() && owners(claim).isEmpty() ? ERASE : ""),
         "kubectl -n %s describe pvc,pods -l %s=%s"
             .formatted(claim.namespace(), PoolClaims.LABEL, claim.name()));
   }

@@ -84,15 +84,12 @@ final class ClaimWatcher {
   }
 
   private String describe(Path device, DiskIdentity label) {
-    String what;
     if (!label.cluster().equals(handover.cluster())) {
-      what = "a disk of another cluster";
-    } else if (label.node().equals(handover.self())) {
-      what = "a former disk of this node";
-    } else {
-      what = "a disk of node %s that has not been adopted".formatted(label.node());
+      return device + " is a disk of another cluster";
     }
-    return "%s is %s. If its data is not needed, 'ashlar disk add --node %s --erase %s' reuses it"
-        .formatted(device, what, handover.self(), device);
+    return label.node().equals(handover.self())
+        ? "%s is this node's disk, but in no pool; 'ashlar disk add --node %s %s' takes it back"
+            .formatted(device, handover.self(), device)
+        : "%s is a disk of node %s, and waits for its adoption".formatted(device, label.node());
   }
 }
