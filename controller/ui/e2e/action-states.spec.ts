@@ -92,7 +92,9 @@ test("each remedy's button does what its command does", async ({ page }) => {
         { id: "vol-b", state: "at-risk", detail: "" },
       ],
     },
-    "/backup-targets": { items: ["near", "far"].map((name) => ({ name, spec: { url: "s3://b" }, state: "available" })) },
+    "/backup-targets": {
+      items: ["near", "far"].map((name) => ({ name, spec: { url: "s3://b" }, state: "available", message: "" })),
+    },
     "/backups/bak": { id: "bak", name: "nightly", target: "far", volumeName: "a", claim: "" },
     "/disks": { items: [{ id: "d1", node: "n", path: "/dev/sda", state: "failed" }] },
     "/nodes/n": node("n"),
