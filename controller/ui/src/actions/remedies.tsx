@@ -105,7 +105,7 @@ export function Remedy({ action }: { action: Action }) {
   const [label, opens] = remedyFor(action) ?? [];
   return (
     <>
-      {action.warning && <p class="muted">{action.warning}</p>}
+      {action.warning && <p class="muted changes">{action.warning}</p>}
       <div class="row changes">
         {opens && (
           <ActionButton kind={action.warning ? "danger" : undefined} opens={opens}>

@@ -60,7 +60,7 @@ const COLUMNS: Column<Trashed>[] = [
 export function Trash() {
   const [query] = useParam("q");
   return (
-    <Page title="Trash" subtitle="A pool purges its oldest volumes early if writes are about to fail.">
+    <Page title="Trash" subtitle="A pool that is about to fill purges the oldest of these early.">
       <Loaded query={useTrash()}>
         {(volumes) =>
           volumes.length === 0 ? (
