@@ -36,6 +36,9 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
 
   private static final int WARNING_PERCENT = 85;
 
+  /** Half of what the map cache leaves. */
+  private static final int PLANS_PERCENT = 10;
+
   private record Usage(int disks, long bytes) {}
 
   private final long heapBytes;
@@ -45,6 +48,7 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   private final Map<String, Usage> pools = new HashMap<>();
   private final Deque<ByteBuffer> freeChunks = new ArrayDeque<>();
   private final AtomicLong takenBytes = new AtomicLong();
+  private long planBytes;
   private volatile long liveBytes = NodeSizing.BASE_BYTES;
   private volatile long cacheLimit;
   private volatile long cacheShare;
@@ -79,6 +83,18 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   @Override
   public boolean isHeapShort() {
     return neededHeapBytes() > heapBytes;
+  }
+
+  @Override
+  public synchronized boolean takePlanBytes(long bytes) {
+    boolean fits = !isHeapShort() && planBytes + bytes <= heapBytes / 100 * PLANS_PERCENT;
+    planBytes += fits ? bytes : 0;
+    return fits;
+  }
+
+  @Override
+  public synchronized void returnPlanBytes(long bytes) {
+    planBytes -= bytes;
   }
 
   @Override

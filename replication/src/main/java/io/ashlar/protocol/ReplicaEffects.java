@@ -1,5 +1,7 @@
 package io.ashlar.protocol;
 
+import io.ashlar.model.FeatureLevel;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.env.Link;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.Snapshot;
@@ -19,6 +21,12 @@ public interface ReplicaEffects {
 
   /** Logs one line. */
   void log(VolumeId volume, String event);
+
+  /** The cluster feature level in force. */
+  @Internal
+  default int featureLevel() {
+    return FeatureLevel.FIRST;
+  }
 
   /** The snapshots that the volume's replica has to keep when its coordinator wants only these. */
   default List<Snapshot> snapshotsToKeep(VolumeId volume, List<Snapshot> wanted) {

@@ -232,6 +232,7 @@ public final class ReplicaMachine {
       case Sweep.Advance advance -> resync.advance(session, advance);
       case Sweep.ListChanges list -> source.listChanges(session, list);
       case Sweep.Describe describe -> source.describe(session, describe);
+      case Sweep.Locate locate -> source.locate(session, locate);
     }
   }
 

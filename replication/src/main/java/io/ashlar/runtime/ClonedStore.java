@@ -1,5 +1,7 @@
 package io.ashlar.runtime;
 
+import io.ashlar.store.internal.BulkBudget;
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.PayloadPool;
@@ -356,6 +358,28 @@ final class ClonedStore implements ReplicaStore {
             done.accept(result, result == Result.OK ? overlay.layers() : null);
           }
         });
+  }
+
+  @Override
+  public void positions(long firstBlock, BiConsumer<Result, BlockPositions> done) {
+    own.positions(
+        firstBlock,
+        (result, its) -> {
+          if (result != Result.OK || filled() || sourceState() != SourceState.HERE) {
+            done.accept(result, its);
+            return;
+          }
+          sources
+              .store(source())
+              .positions(
+                  Address.of(source().snapshot().number(), Address.block(firstBlock)),
+                  (found, below) -> done.accept(result, found == Result.OK ? its.over(below) : its));
+        });
+  }
+
+  @Override
+  public BulkBudget bulkBudget() {
+    return own.bulkBudget();
   }
 
   /** The source does not change, so the result is of the instant of the second lookup. */

@@ -459,6 +459,11 @@ public final class ReplicaHost {
 
   private final class Effects implements ReplicaEffects {
     @Override
+    public int featureLevel() {
+      return ReplicaHost.this.featureLevel();
+    }
+
+    @Override
     public boolean hasSource(CloneSource source) {
       return clones.state(source) != SourceState.GONE;
     }

@@ -3,6 +3,11 @@ package io.ashlar.store;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static io.ashlar.model.Invariants.check;
 
+import io.ashlar.store.internal.BulkBudget;
+import io.ashlar.store.replica.BlockLookup;
+import io.ashlar.store.map.Place;
+import io.ashlar.model.internal.BlockPositions;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
@@ -435,6 +440,35 @@ public final class LogReplica implements ReplicaStore {
   @Override
   public void layers(long extent, long sinceVersion, BiConsumer<Result, ExtentLayers> done) {
     new LayerLookup(state, io, extent, sinceVersion, done).start(owner.scheduler());
+  }
+
+  @Internal
+  @Override
+  public void positions(long firstBlock, BiConsumer<Result, BlockPositions> done) {
+    state.lookUp(
+        firstBlock,
+        EXTENT_BLOCKS,
+        (result, _) -> done.accept(result, null),
+        located -> io.completeLater(result -> done.accept(result, positionsOf(located))));
+  }
+
+  /** Part of the disk's id keeps the disks of a pool apart. A collision only costs requests. */
+  private BlockPositions positionsOf(BlockLookup located) {
+    long disk = (diskId() & 0x3f_ffff) << 40;
+    long[] pages = new long[EXTENT_BLOCKS];
+    int next = 0;
+    for (int i = 0; i < EXTENT_BLOCKS; i++) {
+      if (located.run().kinds()[i] == BlockKind.DATA) {
+        pages[i] = disk | Place.pageNumber(located.places()[next++]);
+      }
+    }
+    return new BlockPositions(pages, owner.scheduler().device().requestCost().pagesForPlanning());
+  }
+
+  @Internal
+  @Override
+  public BulkBudget bulkBudget() {
+    return owner.bulkBudget();
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.ashlar.store;
 
 import static io.ashlar.model.Invariants.check;
 
+import io.ashlar.store.internal.BulkBudget;
+import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
@@ -47,6 +49,7 @@ public final class LogStore implements StoreEngine {
   private final DiskIdentity identity;
   private final SpaceBudget budget;
   private final Engine engine;
+  private final NodeBudget node;
   private final EngineStatus status;
   private final ReplicaTable table;
   private final LogIo io;
@@ -70,6 +73,7 @@ public final class LogStore implements StoreEngine {
     this.opened = found.stats();
     this.table = new ReplicaTable(budget, found.nextNumber());
     this.engine = new Engine(scheduler, pool, timers, found, options, table, this::fail);
+    this.node = options.node();
     this.io = new LogIo(disk, pool, timers, engine, budget, table, status);
     this.census = new SnapshotCensus(engine.cache, timers, status);
     found.contents().forEach(this::adopt);
@@ -137,6 +141,10 @@ public final class LogStore implements StoreEngine {
         cache.limitBytes(),
         disk.threadTransfers(),
         engine.scheduler.device().syncs());
+  }
+
+  BulkBudget bulkBudget() {
+    return new BulkBudget(engine.cache.extentsMax(), node);
   }
 
   public DiskScheduler scheduler() {

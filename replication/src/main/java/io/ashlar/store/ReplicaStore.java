@@ -1,5 +1,8 @@
 package io.ashlar.store;
 
+import io.ashlar.store.internal.BulkBudget;
+import io.ashlar.model.internal.BlockPositions;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.TailEntry;
 import io.ashlar.model.ReplicaMeta;
@@ -265,6 +268,22 @@ public interface ReplicaStore {
   /** Reads an extent's index, for the volume and the snapshots from this version on. */
   default void layers(long extent, long sinceVersion, BiConsumer<Result, ExtentLayers> done) {
     throw new UnsupportedOperationException("this store does not support feature level 4");
+  }
+
+  /**
+   * Where the blocks of an extent are stored. Reads no data.
+   *
+   * @param firstBlock the address of the extent's first block, in the volume or a snapshot
+   */
+  @Internal
+  default void positions(long firstBlock, BiConsumer<Result, BlockPositions> done) {
+    peek(firstBlock, 1, (result, _) -> done.accept(result, BlockPositions.none()));
+  }
+
+  /** The memory for reading or writing this replica out of address order. */
+  @Internal
+  default BulkBudget bulkBudget() {
+    return BulkBudget.NONE;
   }
 
   /** Number of blocks that hold data. */

@@ -47,7 +47,9 @@ public enum Command {
   LIST_CHANGES(41),
   CHANGES(42),
   DESCRIBE(43),
-  DESCRIBED(44);
+  DESCRIBED(44),
+  LOCATE(45),
+  LOCATED(46);
 
   private static final Command[] BY_CODE = new Command[values().length + 1];
 

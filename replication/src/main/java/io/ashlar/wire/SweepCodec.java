@@ -3,6 +3,8 @@ package io.ashlar.wire;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static io.ashlar.wire.FrameHeader.require;
 
+import java.util.Arrays;
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
@@ -66,6 +68,15 @@ final class SweepCodec {
         m.layers().layers().forEach(layer -> writeLayer(layer, to));
         yield Command.DESCRIBED;
       }
+      case Sweep.Locate m -> {
+        to.i64(m.extent()).i64(m.mask());
+        yield Command.LOCATE;
+      }
+      case Sweep.Located m -> {
+        to.i32(m.cachedExtents()).i32(m.positions().requestPages()).i64(m.positions().mask());
+        Arrays.stream(m.positions().pages()).filter(it -> it != BlockPositions.NONE).forEach(to::i64);
+        yield Command.LOCATED;
+      }
     };
   }
 
@@ -111,6 +122,8 @@ final class SweepCodec {
       case DESCRIBE -> new Sweep.Describe(request, epoch, in.i64(), in.i64(), extent(in));
       case DESCRIBED ->
           new Sweep.Described(request, in.i64(), in.i32(), new ExtentLayers(in.i64(), layers(in)));
+      case LOCATE -> new Sweep.Locate(request, epoch, extent(in), in.i64());
+      case LOCATED -> new Sweep.Located(request, natural(in), positions(in));
       default -> throw new FrameException(header.command() + " is not part of a sweep");
     };
   }
@@ -123,6 +136,21 @@ final class SweepCodec {
     long value = in.i64();
     require(value >= min && value <= max, "%s is out of range", value);
     return value;
+  }
+
+  private static int natural(BodyReader in) throws FrameException {
+    int value = in.i32();
+    require(value >= 0, "%s is out of range", value);
+    return value;
+  }
+
+  private static BlockPositions positions(BodyReader in) throws FrameException {
+    int requestPages = natural(in);
+    long[] pages = new long[EXTENT_BLOCKS];
+    for (long left = in.i64(); left != 0; left &= left - 1) {
+      pages[Long.numberOfTrailingZeros(left)] = between(in, 1, Long.MAX_VALUE);
+    }
+    return new BlockPositions(pages, requestPages);
   }
 
   private static ChangedExtents page(BodyReader in) throws FrameException {

@@ -1,5 +1,6 @@
 package io.ashlar.sim;
 
+import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Link;
 import io.ashlar.env.RecordStore;
@@ -33,6 +34,16 @@ final class LiveNode {
   final long replica;
   SimDisk disk;
   ReplicaHost host;
+
+  /** Applies from the next start. */
+  long cacheBytes = 8 << 20;
+
+  /** The heap that bulk reads have borrowed now, at their peak, and at most. */
+  long planBytes;
+
+  long planBytesPeak;
+  long planBytesMax = Long.MAX_VALUE;
+
   private final LiveCluster cluster;
   private final SimMedium medium = new SimMedium(256L << 20);
   private final Roster roster = new SimRoster().copy();
@@ -53,6 +64,7 @@ final class LiveNode {
         new SimDisk(medium, cluster.events, new SimRng(cluster.rng.nextLong()))
             .profile(cluster.disk);
     disk = process;
+    planBytes = 0;
     timers =
         (delay, task) ->
             cluster.events.after(
@@ -67,7 +79,7 @@ final class LiveNode {
           disk, cluster.pool, new DiskIdentity("sim", id, "default", replica), 4 << 20);
       Disk cached = WriteBackDisk.open(disk, memory, cluster.pool, timers);
       LogStore store =
-          LogStore.open(cached, cluster.pool, timers, new StoreOptions(8 << 20, ScrubPlan.NEVER));
+          LogStore.open(cached, cluster.pool, timers, new StoreOptions(0, ScrubPlan.NEVER).within(new Budget(), cacheBytes));
       DiskPool engine =
           DiskPool.open(List.of(store), cluster.pool, timers, roster, PoolOptions.DEFAULT);
       host = new ReplicaHost(ports(null), engine, () -> cluster.featureLevel);
@@ -123,6 +135,31 @@ final class LiveNode {
           near.peer.peer = near;
           handler.opened(near);
         });
+  }
+
+  private final class Budget implements NodeBudget {
+    @Override
+    public long nanos() {
+      return cluster.events.now();
+    }
+
+    @Override
+    public boolean mayDowngrade() {
+      return true;
+    }
+
+    @Override
+    public boolean takePlanBytes(long bytes) {
+      boolean fits = planBytes + bytes <= planBytesMax;
+      planBytes += fits ? bytes : 0;
+      planBytesPeak = Math.max(planBytesPeak, planBytes);
+      return fits;
+    }
+
+    @Override
+    public void returnPlanBytes(long bytes) {
+      planBytes -= bytes;
+    }
   }
 
   private final class End implements Link<Message> {

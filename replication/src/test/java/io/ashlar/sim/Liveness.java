@@ -23,7 +23,7 @@ final class Liveness {
     TARGET_POWER_LOSS
   }
 
-  private final SimRng rng;
+  final SimRng rng;
   private final DiskProfile disk;
   private final LinkProfile link;
 
@@ -38,7 +38,7 @@ final class Liveness {
     Liveness run = new Liveness(rng, DiskProfile.draw(rng), LinkProfile.draw(rng));
     int level = rng.oneIn(4) ? 3 : FeatureLevel.SUPPORTED;
     try {
-      switch (seed >= FamilyChurn.FIRST_SEED ? -1 : rng.nextInt(15)) {
+      switch (seed >= FamilyChurn.FIRST_SEED ? -1 : rng.nextInt(18)) {
         case -1 -> new FamilyChurn(rng, run.disk, run.link).run();
         case 0 -> run.scatteredReads(level == 3 ? 1 : 1 + rng.nextInt(4), level);
         case 1 -> run.bulkWrites(level == 3 ? 1 : 2 + rng.nextInt(5), level);
@@ -49,6 +49,7 @@ final class Liveness {
         case 6, 7, 8 -> new SweepChurn(run.cluster(FeatureLevel.SUPPORTED, 0)).run();
         case 12, 13, 14 ->
             new SweepChurn(run.cluster(FeatureLevel.SUPPORTED, 0)).linked(1 + rng.nextInt(3)).run();
+        case 15, 16, 17 -> new AgedData(run).runOne();
         default ->
             run.rebuild(
                 Interruption.values()[rng.nextInt(Interruption.values().length)],
@@ -145,7 +146,8 @@ final class Liveness {
   }
 
   /**
-   * A rebuild visits each extent once, and copies each block once, however many snapshots have it.
+   * A rebuild describes each extent once, and once more if it is scattered. It copies each block
+   * once, however many snapshots have it.
    */
   void rebuildWithSnapshots(int snapshots) {
     int extents = 32;
@@ -158,7 +160,7 @@ final class Liveness {
     }
     volume.addReplica(cluster.node(1));
     cluster.await("the rebuild", 30, () -> volume.isInSync(cluster.node(1)));
-    cluster.atMost("extents described", cluster.extentsDescribed, extents);
+    cluster.atMost("extents described", cluster.extentsDescribed, 2.0 * extents);
     cluster.atMost("resync bytes", cluster.resyncBytes, 1.1 * volume.writtenBytes);
     volume.verify();
   }
@@ -226,7 +228,7 @@ final class Liveness {
     volume.verify();
   }
 
-  private void interrupt(
+  void interrupt(
       LiveCluster cluster, LiveVolume volume, Interruption interruption, int sources) {
     switch (interruption) {
       case NOTHING -> {}

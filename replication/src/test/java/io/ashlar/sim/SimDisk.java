@@ -47,6 +47,7 @@ public final class SimDisk implements Disk {
   private int sizeScale = 1;
   private long head;
   private long reads;
+  private long readBytes;
   private long failures;
   private long latencyNanosMin = 20_000;
   private long latencyNanosMax = 200_000;
@@ -126,6 +127,10 @@ public final class SimDisk implements Disk {
   /** Asynchronous reads so far. */
   public long reads() {
     return reads;
+  }
+
+  public long readBytes() {
+    return readBytes;
   }
 
   private long transferNanos(boolean write, long offset, int bytes) {
@@ -258,6 +263,7 @@ public final class SimDisk implements Disk {
   public void read(long offsetBytes, ByteBuffer into, Callback done) {
     checkAligned(offsetBytes, into.remaining());
     reads++;
+    readBytes += into.remaining();
     long delay = nextReadDelayNanos + transferNanos(false, offsetBytes, into.remaining());
     nextReadDelayNanos = 0;
     later(

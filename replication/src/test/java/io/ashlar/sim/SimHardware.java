@@ -70,5 +70,9 @@ final class SimHardware {
         && (message instanceof Sweep || message instanceof Probe)) {
       throw new SimFailure("0.3.0 cannot decode " + message);
     }
+    if (!Feature.DISK_ORDER.enabledAt(featureLevel)
+        && (message instanceof Sweep.Locate || message instanceof Sweep.Located)) {
+      throw new SimFailure("0.4.0 cannot decode " + message);
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.ashlar.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
@@ -73,6 +74,12 @@ final class SweepCodecTest {
             new ChangedExtents(ranges, bounds[8]),
             new Sweep.Sizes(number(), number(), number(), number())),
         new Sweep.Describe(number(), 2, number(), number(), number()),
+        new Sweep.Locate(number(), 2, number(), random.nextLong()),
+        new Sweep.Located(
+            number(),
+            random.nextInt(1 << 30),
+            new BlockPositions(random.longs(64, 1, Long.MAX_VALUE).toArray(), random.nextInt(257))
+                .only(random.nextLong())),
         new Sweep.Described(
             number(),
             number(),

@@ -109,6 +109,8 @@ public enum Feature {
   KEY_COPIES(5),
   /** A node records the NBD devices that its kernel cannot identify. */
   NBD_DEVICE_RECORDS(5),
+  /** A resync asks where its source stores blocks, and fetches them in that order. */
+  DISK_ORDER(5),
   /** Nodes probe the quality of their links, and the controller acts on their reports. */
   LINK_REPORTS(5),
   /** A node's record lists its disks, and another node can adopt them. */

@@ -36,6 +36,13 @@ final class ExtentCopy {
 
   private static final int NO_SPACE_RETRIES_MAX = 5;
 
+  /** May take over the fetch of the volume's blocks, and must then have the extent copied again. */
+  interface Deferral {
+    Deferral NEVER = (_, _, _, _, ifNot) -> ifNot.run();
+
+    void offer(SourceLink from, long extent, ExtentDifference difference, Runnable ifTaken, Runnable ifNot);
+  }
+
   private final SweepContext context;
   private final ReplicaStore store;
   private final SweepTransfer transfer;
@@ -47,6 +54,7 @@ final class ExtentCopy {
   /** The sources that returned corrupt blocks for {@link #corruptView}. */
   private final Set<Long> corruptSources = new HashSet<>();
 
+  private Deferral deferral;
   private int corruptView;
   private boolean acceptsLoss;
   private SourceLink source;
@@ -54,7 +62,8 @@ final class ExtentCopy {
   private int rounds;
   private int noSpaceRetries;
 
-  ExtentCopy(SweepContext context, SweepTransfer transfer, long extent, long base, Runnable done) {
+  ExtentCopy(SweepContext context, SweepTransfer transfer, long extent, long base, Deferral deferral, Runnable done) {
+    this.deferral = deferral;
     this.context = context;
     this.store = context.store();
     this.transfer = transfer;
@@ -146,7 +155,14 @@ final class ExtentCopy {
       write(tombstones(difference, difference.holeMask()), this::written);
       return;
     }
-    transfer.fetch(Long.bitCount(difference.dataMask()), end -> fetch(difference, end));
+    Deferral once = difference.snapshot() == 0 ? deferral : Deferral.NEVER;
+    deferral = Deferral.NEVER;
+    once.offer(
+        source,
+        extent,
+        difference,
+        done,
+        () -> transfer.fetch(Long.bitCount(difference.dataMask()), end -> fetch(difference, end)));
   }
 
   private void fetch(ExtentDifference difference, Runnable endFetch) {
@@ -201,31 +217,8 @@ final class ExtentCopy {
         .toList();
   }
 
-  /** Takes ownership of the runs, and writes them when the disk's scheduler allows. */
   private void write(List<BlockRun> runs, ReplicaStore.Callback then) {
-    int bytes = runs.stream().mapToInt(run -> run.payloadOffset(run.count())).sum();
-    store.admit(
-        address(0),
-        IoClass.RESYNC,
-        bytes,
-        end -> {
-          if (transfer.isClosed()) {
-            runs.forEach(BlockRun::release);
-            end.run();
-            return;
-          }
-          transfer.apply(
-              runs.stream().map(this::replacement).toList(),
-              result -> {
-                end.run();
-                then.done(result);
-              });
-        });
-  }
-
-  private Consumer<ReplicaStore.Callback> replacement(BlockRun run) {
-    long keepFrom = Address.snapshot(run.firstBlock()) == 0 ? transfer.liveFrom() : Long.MAX_VALUE;
-    return end -> store.replace(run, keepFrom, end);
+    transfer.write(address(0), runs, then);
   }
 
   private void written(Result result) {

@@ -19,7 +19,8 @@ import java.util.function.Consumer;
 
 /**
  * One pass over the volume in address order. It lists what changed on a source or on the target
- * (I14), applies holes as ranges, and runs an {@link ExtentCopy} for each extent with data. Behind
+ * (I14), applies holes as ranges, and runs an {@link ExtentCopy} for each extent with data. Scattered
+ * blocks take a detour through a {@link SweepWindow}. Behind
  * the cursor, the live stream keeps the volume and its snapshots current. Loop thread only.
  */
 final class ExtentSweep {
@@ -35,6 +36,8 @@ final class ExtentSweep {
   /** What is left of the last page, with its base and each extent's share of the estimate. */
   private final Deque<Long> listed = new ArrayDeque<>();
 
+  private SweepWindow window;
+  private long earlierSteps;
   private ResyncMarks.Mark base;
   private double weight;
   private long listedEnd;
@@ -45,21 +48,29 @@ final class ExtentSweep {
     this.store = context.store();
     this.transfer = transfer;
     this.bases = bases;
+    this.window = new SweepWindow(context, transfer, true);
   }
 
   /** Every extent below this is copied and verified. */
   long cursor() {
-    return !copying.isEmpty() ? copying.first() : !listed.isEmpty() ? listed.peek() : listedEnd;
+    long next = !copying.isEmpty() ? copying.first() : !listed.isEmpty() ? listed.peek() : listedEnd;
+    return Math.min(next, window.plan().firstExtent());
   }
 
   long doneBytes() {
-    return Math.max(transfer.receivedBytes(), isRebuild() ? estimate.bytesOf(ownBlocks()) : 0);
+    long copied = Math.max(transfer.receivedBytes(), isRebuild() ? estimate.bytesOf(ownBlocks()) : 0);
+    return copied + windowSteps();
   }
 
   long leftBytes() {
-    return cursor() == ChangedExtents.END
-        ? 0
-        : estimate.leftBytes(ownBlocks(), transfer.receivedBytes(), isRebuild());
+    long left =
+        estimate.leftBytes(ownBlocks(), transfer.receivedBytes(), window.plan().blocksLeft(), isRebuild());
+    return cursor() == ChangedExtents.END ? 0 : Math.max(0, left - windowSteps());
+  }
+
+  /** Each counts as a byte done, or the controller would take minutes of comparing for a stall. */
+  private long windowSteps() {
+    return earlierSteps + window.plan().steps();
   }
 
   private boolean isRebuild() {
@@ -70,9 +81,28 @@ final class ExtentSweep {
     return store.mappedBlocks() + store.snapshotBlocks();
   }
 
+  /** The transfer has ended. */
+  void close() {
+    window.plan().dropBlocks();
+  }
+
   void pump() {
-    while (transfer.isGranted() && copying.size() < COPIES_MAX && !listed.isEmpty()) {
-      copy(listed.poll(), weight);
+    boolean allStarted = listed.isEmpty() && listedEnd == ChangedExtents.END;
+    if (copying.isEmpty() && (allStarted || !window.hasRoom())) {
+      window.endCollecting();
+    }
+    window.pump();
+    while (mayCopy() && window.isFetched()) {
+      long extent = window.plan().takeExtent();
+      if (!window.plan().hasExtents()) {
+        earlierSteps += window.plan().steps();
+        window = new SweepWindow(context, transfer, false);
+      }
+      copy(extent, baseAt(extent).version(), 0, ExtentCopy.Deferral.NEVER);
+    }
+    while (mayCopy() && window.hasRoom() && !listed.isEmpty()) {
+      window.plan().visit();
+      copy(listed.poll(), base.version(), weight, window);
     }
     if (transfer.isGranted() && listed.isEmpty() && !listing && listedEnd < ChangedExtents.END) {
       listing = true;
@@ -90,6 +120,10 @@ final class ExtentSweep {
     }
   }
 
+  private boolean mayCopy() {
+    return transfer.isGranted() && copying.size() < COPIES_MAX;
+  }
+
   /** Even an empty linked clone has everything that the volume began with. */
   private ResyncMarks.Mark baseAt(long extent) {
     ResyncMarks.Mark known = bases.at(extent);
@@ -97,13 +131,14 @@ final class ExtentSweep {
     return new ResyncMarks.Mark(known.end(), Math.max(known.version(), inherited));
   }
 
-  private void copy(long extent, double itsWeight) {
+  private void copy(long extent, long itsBase, double itsWeight, ExtentCopy.Deferral deferral) {
     copying.add(extent);
     new ExtentCopy(
             context,
             transfer,
             extent,
-            base.version(),
+            itsBase,
+            deferral,
             () -> {
               copying.remove(extent);
               estimate.copied(itsWeight);

@@ -2,6 +2,7 @@ package io.ashlar.protocol.replica;
 
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
+import io.ashlar.model.internal.Internal;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
@@ -100,6 +101,26 @@ public final class ResyncSource {
                             describe.request(), store.highestVersion(), settled, layers));
                   }
                 }));
+  }
+
+  @Internal
+  public void locate(ReplicaSession session, Sweep.Locate locate) {
+    long first = locate.extent() * EXTENT_BLOCKS;
+    if (blocksIn(first) == 0) {
+      session.done(locate.request(), Outcome.REFUSED, 0);
+      return;
+    }
+    store.positions(
+        first,
+        (result, positions) -> {
+          if (result == Result.OK) {
+            session.send(
+                new Sweep.Located(
+                    locate.request(), store.bulkBudget().cachedExtents(), positions.only(locate.mask())));
+          } else {
+            session.done(locate.request(), Outcome.FAILED, 0);
+          }
+        });
   }
 
   /** After a reconnect, a snapshot is announced before the writes that it contains are resent. */

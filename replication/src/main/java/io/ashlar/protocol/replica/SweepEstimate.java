@@ -35,12 +35,16 @@ final class SweepEstimate {
     return blocks * source.bytesPerBlock();
   }
 
-  long leftBytes(long ownBlocks, long receivedBytes, boolean rebuild) {
+  /**
+   * @param deferredBlocks what the extents that count as copied still lack
+   */
+  long leftBytes(long ownBlocks, long receivedBytes, long deferredBlocks, boolean rebuild) {
     long missing = bytesOf(Math.max(0, source.allBlocks() - ownBlocks));
     if ((rebuild && missing > 0) || weightDone == 0) {
       return missing;
     }
     double weightLeft = weightListed - weightDone + weightUnlisted;
-    return Math.max(missing, (long) (receivedBytes / weightDone * weightLeft));
+    long deferred = bytesOf(deferredBlocks);
+    return Math.max(missing, deferred + (long) ((receivedBytes + deferred) / weightDone * weightLeft));
   }
 }

@@ -73,6 +73,7 @@ final class SweepTarget {
     closed = true;
     if (transfer != null) {
       transfer.close();
+      sweep.close();
     }
   }
 
@@ -237,6 +238,7 @@ final class SweepTarget {
     part = null;
     transfer.revoke();
     if (transfer.outcome() != Outcome.OK) {
+      sweep.close();
       session.done(request, transfer.outcome(), 0);
     } else {
       Sweep.Advanced response =

@@ -1,5 +1,8 @@
 package io.ashlar.protocol.replica;
 
+import io.ashlar.store.internal.IoClass;
+import io.ashlar.model.Address;
+import io.ashlar.block.BlockRun;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.internal.AdaptiveWindow;
 import io.ashlar.wire.Message;
@@ -181,6 +184,36 @@ final class SweepTransfer {
         };
     writes.forEach(write -> write.accept(one));
     one.done(ReplicaStore.Result.OK);
+  }
+
+  /**
+   * Takes ownership of the runs, and writes them when the scheduler of this block's disk allows.
+   * They replace anything but the live stream's writes.
+   */
+  void write(long block, List<BlockRun> runs, ReplicaStore.Callback then) {
+    int bytes = runs.stream().mapToInt(run -> run.payloadOffset(run.count())).sum();
+    context.store().admit(
+        block,
+        IoClass.RESYNC,
+        bytes,
+        end -> {
+          if (closed) {
+            runs.forEach(BlockRun::release);
+            end.run();
+            return;
+          }
+          apply(
+              runs.stream().map(this::replacement).toList(),
+              result -> {
+                end.run();
+                then.done(result);
+              });
+        });
+  }
+
+  private Consumer<ReplicaStore.Callback> replacement(BlockRun run) {
+    long keepFrom = Address.snapshot(run.firstBlock()) == 0 ? liveFrom : Long.MAX_VALUE;
+    return end -> context.store().replace(run, keepFrom, end);
   }
 
   /** Runs the step at the next tick. */

@@ -112,6 +112,7 @@ public final class Engine {
       Consumer<String> onFailure) {
     Disk disk = scheduler.direct();
     this.scheduler = scheduler;
+    scheduler.device().measureCost(options.node()::nanos);
     this.replicas = replicas;
     this.onFailure = onFailure;
     this.segments = found.segments();

@@ -1,5 +1,7 @@
 package io.ashlar.store.engine;
 
+import io.ashlar.store.internal.IoClass;
+import io.ashlar.store.read.JoinedReads;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
@@ -41,6 +43,7 @@ public final class LogIo implements ReplicaIo {
   private final ReplicaTable replicas;
   private final EngineStatus status;
 
+  private final JoinedReads joined;
   private final Set<OpenReplica> unsavedProgress = new LinkedHashSet<>();
   private long nextTicket = 1;
 
@@ -61,6 +64,7 @@ public final class LogIo implements ReplicaIo {
     this.budget = budget;
     this.replicas = replicas;
     this.status = status;
+    this.joined = new JoinedReads(engine.scheduler, pool, timers);
   }
 
   @Override
@@ -240,7 +244,7 @@ public final class LogIo implements ReplicaIo {
       return;
     }
     new VerifiedRead(
-            engine.scheduler.diskFor(owner),
+            owner.ioClass() == IoClass.RESYNC ? joined.diskFor(owner) : engine.scheduler.diskFor(owner),
             pool,
             engine.segments,
             run,

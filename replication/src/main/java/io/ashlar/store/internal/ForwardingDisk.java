@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** The base of disk decorators. */
-abstract class ForwardingDisk implements Disk {
+public abstract class ForwardingDisk implements Disk {
   private final Disk disk;
 
-  ForwardingDisk(Disk disk) {
+  protected ForwardingDisk(Disk disk) {
     this.disk = disk;
   }
 

@@ -36,6 +36,8 @@ public final class MonitoredDisk extends ForwardingDisk {
 
   private final Timers timers;
   private final ArrayDeque<Cohort> cohorts = new ArrayDeque<>();
+  private final RequestCost cost = new RequestCost();
+  private Clock costClock = () -> 0;
   private long now;
   private long completedAt;
   private long syncs;
@@ -53,6 +55,15 @@ public final class MonitoredDisk extends ForwardingDisk {
   public void timeRequests(Clock precise, LongConsumer listener) {
     clock = precise;
     latencies = listener;
+  }
+
+  /** Starts to measure the {@link #requestCost}. */
+  public void measureCost(Clock precise) {
+    costClock = precise;
+  }
+
+  public RequestCost requestCost() {
+    return cost;
   }
 
   /** The age of the oldest unfinished request; 0 if there is none. */
@@ -84,10 +95,10 @@ public final class MonitoredDisk extends ForwardingDisk {
   }
 
   private Disk.Callback observed(Disk.Callback done) {
-    return observed(done, latencies);
+    return observed(done, 0, latencies);
   }
 
-  private Disk.Callback observed(Disk.Callback done, LongConsumer listener) {
+  private Disk.Callback observed(Disk.Callback done, int readBytes, LongConsumer listener) {
     if (cohorts.isEmpty() || cohorts.getLast().startedAt != now) {
       cohorts.add(new Cohort(now));
     }
@@ -95,7 +106,9 @@ public final class MonitoredDisk extends ForwardingDisk {
     cohort.unfinished++;
     keepTicking();
     long startedAt = clock.nanos();
+    long costStartedAt = costClock.nanos();
     return errno -> {
+      cost.completed(errno == 0 ? readBytes : 0, costStartedAt, costClock.nanos());
       listener.accept(clock.nanos() - startedAt);
       completedAt = now;
       if (--cohort.unfinished == 0) {
@@ -121,7 +134,7 @@ public final class MonitoredDisk extends ForwardingDisk {
 
   @Override
   public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Disk.Callback done) {
-    super.read(offsetBytes, into, inspection, observed(done));
+    super.read(offsetBytes, into, inspection, observed(done, into.remaining(), latencies));
   }
 
   @Override
@@ -144,7 +157,7 @@ public final class MonitoredDisk extends ForwardingDisk {
   /** Not timed: a healthy device may take far longer for it than for a transfer. */
   @Override
   public void discard(long offsetBytes, long lengthBytes, Disk.Callback done) {
-    super.discard(offsetBytes, lengthBytes, observed(done, _ -> {}));
+    super.discard(offsetBytes, lengthBytes, observed(done, 0, _ -> {}));
   }
 
   @Override

@@ -50,7 +50,14 @@ public interface NodeBudget {
     return false;
   }
 
-  /** A monotonic clock, to predict the duration of a log replay. */
+  /** Borrows heap for the plan of a bulk read. False if all plans together have their share. */
+  default boolean takePlanBytes(long bytes) {
+    return true;
+  }
+
+  default void returnPlanBytes(long bytes) {}
+
+  /** A monotonic clock, to measure what reads cost. */
   default long nanos() {
     return 0;
   }

@@ -1,5 +1,6 @@
 package io.ashlar.store.map;
 
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.internal.NodeBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -74,6 +75,12 @@ public final class MapCache {
 
   public long limitBytes() {
     return resident.limitBytes();
+  }
+
+  /** The leaves that fit even if they have encoded blocks. Plain ones leave room for other work. */
+  @Internal
+  public int extentsMax() {
+    return Math.toIntExact(limitBytes() / (3 * Leaf.SLOT_BYTES));
   }
 
   /** Returns borrowed memory that other disks now need. */

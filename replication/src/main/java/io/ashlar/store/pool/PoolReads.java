@@ -1,5 +1,6 @@
 package io.ashlar.store.pool;
 
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Runs;
 import io.ashlar.block.TailEntry;
@@ -105,6 +106,14 @@ final class PoolReads {
         router.split(first, first + 1).getFirst(),
         (part, then) -> part.layers(extent, sinceVersion, then),
         () -> Layers.withoutSnapshots(Version.NONE, Runs.unmapped(first, 1)),
+        done);
+  }
+
+  void positions(long firstBlock, BiConsumer<Result, BlockPositions> done) {
+    query(
+        router.split(firstBlock, firstBlock + 1).getFirst(),
+        (part, then) -> part.positions(firstBlock, then),
+        BlockPositions::none,
         done);
   }
 

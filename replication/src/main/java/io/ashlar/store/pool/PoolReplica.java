@@ -2,6 +2,9 @@ package io.ashlar.store.pool;
 
 import static io.ashlar.model.Blocks.EXTENT_SHIFT;
 
+import io.ashlar.store.internal.BulkBudget;
+import io.ashlar.model.internal.BlockPositions;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Runs;
@@ -631,6 +634,18 @@ public final class PoolReplica implements ReplicaStore {
   @Override
   public void layers(long extent, long sinceVersion, BiConsumer<Result, ExtentLayers> done) {
     reads.layers(extent, sinceVersion, done);
+  }
+
+  @Internal
+  @Override
+  public void positions(long firstBlock, BiConsumer<Result, BlockPositions> done) {
+    reads.positions(firstBlock, done);
+  }
+
+  @Internal
+  @Override
+  public BulkBudget bulkBudget() {
+    return parts.all().stream().map(LogReplica::bulkBudget).min(Comparator.comparingInt(BulkBudget::cachedExtents)).orElse(BulkBudget.NONE);
   }
 
   @Override

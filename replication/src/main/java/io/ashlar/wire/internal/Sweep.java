@@ -1,5 +1,6 @@
 package io.ashlar.wire.internal;
 
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
@@ -88,4 +89,16 @@ public sealed interface Sweep extends Message {
    */
   record Described(long request, long highest, int settledSnapshot, ExtentLayers layers)
       implements Sweep {}
+
+  /**
+   * From feature level 5.
+   *
+   * @param mask the wanted blocks of the volume's extent
+   */
+  record Locate(long request, int epoch, long extent, long mask) implements Request {}
+
+  /**
+   * @param cachedExtents how many extents the source can serve in any order from its map cache
+   */
+  record Located(long request, int cachedExtents, BlockPositions positions) implements Sweep {}
 }

@@ -10,9 +10,14 @@ import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.doCallRealMethod;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import io.ashlar.model.internal.BlockPositions;
+import io.ashlar.store.internal.BulkBudget;
+import io.ashlar.model.FeatureLevel;
+import java.util.Arrays;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.env.Link;
@@ -47,6 +52,7 @@ final class ExtentCopyTest {
   private final Deque<Request> requests = new ArrayDeque<>();
   private ExtentLayers own = layers(50, layer(0, 50));
   private BlockIo blockIo;
+  private SweepContext context;
   private SweepTransfer transfer;
   private boolean done;
 
@@ -83,14 +89,16 @@ final class ExtentCopyTest {
         .connect(any(), any());
     MetaWriter meta = new MetaWriter(store);
     blockIo = new BlockIo(store, meta, Timing.DEFAULT);
-    SweepContext context =
+    when(effects.featureLevel()).thenReturn(FeatureLevel.SUPPORTED);
+    when(store.bulkBudget()).thenReturn(BulkBudget.NONE);
+    context =
         new SweepContext(
             new ReplicaStatus(1, 1, "host", store, meta), store, blockIo, effects, () -> 0, 9);
     transfer = new SweepTransfer(context, LIVE_FROM, () -> {});
     transfer.grant(
         1_000, List.of(new Message.Source(1, 1, "n1", 4), new Message.Source(2, 2, "n2", 4)));
     requests.clear();
-    new ExtentCopy(context, transfer, 0, 0, () -> done = true).start();
+    new ExtentCopy(context, transfer, 0, 0, ExtentCopy.Deferral.NEVER, () -> done = true).start();
   }
 
   private Link<Message> connect(Message.Source source, Link.Handler<Message> handler) {
@@ -183,5 +191,39 @@ final class ExtentCopyTest {
 
     assertThat(serve(BlockKind.DATA)).isNotEqualTo(first);
     verify(store).replace(argThat(run -> run.has(BlockKind.DATA)), eq(LIVE_FROM), any());
+  }
+
+  /** Blocks 0, 2, 4 and 6 are missing. By the time of the reads, two of them cannot be used. */
+  @Test
+  void aWindowAppliesOnlyIntactBlocksFromBeforeTheLiveStream() {
+    requests.clear();
+    SweepWindow window = new SweepWindow(context, transfer, true);
+    new ExtentCopy(context, transfer, 0, 0, window, () -> done = true).start();
+    long[] versions = Arrays.copyOf(new long[] {60, 0, 61, 0, 62, 0, 63}, 64);
+    describe(63, 0, layers(63, new ExtentLayers.Layer(0, 0b1010101, versions, new int[64])));
+    Request locate = requests.remove();
+    long[] pages = Arrays.copyOf(new long[] {303, 0, 302, 0, 301, 0, 300}, 64);
+    locate.respond.accept(
+        new Sweep.Located(locate.message.request(), 9, new BlockPositions(pages, 10)));
+    assertThat(done).isTrue();
+
+    window.endCollecting();
+    window.pump();
+    assertThat(requests)
+        .extracting(it -> ((Message.Read) it.message).firstBlock())
+        .containsExactly(6L, 4L, 2L, 0L);
+    for (BlockRun run :
+        List.of(
+            block(BlockKind.DATA, LIVE_FROM),
+            block(BlockKind.CORRUPT, 62),
+            block(BlockKind.DATA, 61),
+            block(BlockKind.DATA, 60))) {
+      Request read = requests.remove();
+      read.respond.accept(new Message.Data(read.message.request(), run));
+    }
+
+    verify(store, times(2)).replace(any(), anyLong(), any());
+    verify(store, times(2)).replace(argThat(run -> run.firstBlock() <= 2), eq(LIVE_FROM), any());
+    assertThat(window.plan().firstExtent()).isZero();
   }
 }

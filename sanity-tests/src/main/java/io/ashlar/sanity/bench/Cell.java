@@ -30,6 +30,7 @@ enum Cell {
   COMMIT_BYTES("Disk writes of a 4 KiB commit", "times"),
   COMMIT_BYTES_LZ4("Disk writes of a 4 KiB commit with LZ4", "times"),
   ZONE_READS("Reads that cross zones", "%"),
+  AGED_REBUILD("Disk reads to rebuild 1 GiB of randomly written 8 KiB pages", "reads"),
   DISCARD("Discarded after deleting 1 GiB", "%");
 
   final String title;
@@ -52,7 +53,7 @@ enum Cell {
       case COMMIT_SYNCS -> subject == Subject.ASHLAR_1; // 0.3.0 does not count syncs
       case WRITE_CPU -> subject.isVolume();
       case ZONE_READS -> subject.isVolume() && subject.replicas == 3;
-      case WIDE_READ, WIDE_WRITE, POOL_READ, POOL_WRITE, COMMIT_BYTES, COMMIT_BYTES_LZ4, DISCARD ->
+      case WIDE_READ, WIDE_WRITE, POOL_READ, POOL_WRITE, COMMIT_BYTES, COMMIT_BYTES_LZ4, AGED_REBUILD, DISCARD ->
           subject.isVolume() && subject.replicas == 1;
       case AGED_SCAN, REBUILD -> subject.replicas == 1;
       case SYNC_32, DSYNC_1 -> subject != Subject.QEMU;

@@ -155,7 +155,7 @@ final class LargeTrials {
     return target;
   }
 
-  private static void onePass(Target target, long bytes, String... pattern)
+  static void onePass(Target target, long bytes, String... pattern)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(target.prefix());
     command.addAll(List.of("fio", "--name=pass", "--direct=1", "--size=" + bytes, "--end_fsync=1"));

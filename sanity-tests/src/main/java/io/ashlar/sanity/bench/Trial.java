@@ -39,6 +39,7 @@ interface Trial {
       case COMMIT_BYTES -> testbed.costs(subject).bytesPerCommit("none");
       case COMMIT_BYTES_LZ4 -> testbed.costs(subject).bytesPerCommit("lz4");
       case ZONE_READS -> testbed.costs(subject).readsAcrossZones();
+      case AGED_REBUILD -> testbed.costs(subject).readsOfAgedRebuild();
       case DISCARD -> testbed.costs(subject).discarded();
     };
   }

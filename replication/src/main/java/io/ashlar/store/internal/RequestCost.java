@@ -1,0 +1,58 @@
+package io.ashlar.store.internal;
+
+import io.ashlar.model.Blocks;
+
+/**
+ * Measures how long a small read occupies a device: the time since the previous completion, or
+ * since its own start if that is later. So a device that works in parallel counts as faster under
+ * load. Loop thread only.
+ */
+public final class RequestCost {
+  /** A transfer of this size is negligible beside the request. */
+  private static final int SMALL_BYTES_MAX = 32 << 10;
+
+  /** A page at 125 MB/s. Assuming a slow transfer limits what a wrong estimate can waste. */
+  private static final long PAGE_NANOS = 8L * Blocks.BLOCK_BYTES;
+
+  /** However fast the device is, a request costs the daemon CPU time. */
+  private static final int PAGES_MIN = 4;
+
+  private static final int PAGES_MAX = 256;
+
+  /** That of a cloud disk with 3,000 IOPS. */
+  private static final int PAGES_UNMEASURED = 10;
+
+  private static final int SAMPLES_MIN = 16;
+
+  /** Outlasts the bursts that a throttled disk allows. */
+  private static final int SAMPLES_AVERAGED = 4096;
+
+  /** A longer wait is a fault, and says nothing about the device's rate. */
+  private static final long SAMPLE_NANOS_MAX = 250_000_000;
+
+  private long completedAt;
+  private int samples;
+  private double meanNanos;
+
+  /** Both times are 0 if the store has no clock. */
+  void completed(int readBytes, long startedAt, long now) {
+    long nanos = samples == 0 ? now - startedAt : Math.min(now - startedAt, now - completedAt);
+    completedAt = now;
+    if (now != 0 && readBytes > 0 && readBytes <= SMALL_BYTES_MAX && nanos <= SAMPLE_NANOS_MAX) {
+      samples = Math.min(SAMPLES_AVERAGED, samples + 1);
+      meanNanos += (nanos - meanNanos) / samples;
+    }
+  }
+
+  /** The pages that are cheaper to read than to skip with another request. */
+  public int pages() {
+    return samples < SAMPLES_MIN
+        ? PAGES_UNMEASURED
+        : Math.clamp(Math.round(meanNanos / PAGE_NANOS), PAGES_MIN, PAGES_MAX);
+  }
+
+  /** The same for a plan. An unmeasured device counts as slow; the plan's reads then measure it. */
+  public int pagesForPlanning() {
+    return samples < SAMPLES_MIN ? PAGES_MAX : pages();
+  }
+}

@@ -1,0 +1,171 @@
+package io.ashlar.sim;
+
+import static io.ashlar.model.Blocks.BLOCK_BYTES;
+
+import io.ashlar.model.FeatureLevel;
+import io.ashlar.sim.Liveness.Interruption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * {@link Liveness} workloads that bound disk requests, for volumes that were written as a database
+ * writes them: in pages of 8 KiB, in random order.
+ */
+final class AgedData {
+  static final int PAGE_BLOCKS = 2;
+
+  /** What a resync asked of its sources' disks. */
+  record Cost(long reads, long bytes) {}
+
+  private final Liveness liveness;
+  private final SimRng rng;
+
+  AgedData(Liveness liveness) {
+    this.liveness = liveness;
+    this.rng = liveness.rng;
+  }
+
+  void runOne() {
+    switch (rng.nextInt(5)) {
+      case 0 -> rebuild(1 + rng.nextInt(2));
+      case 1 -> interleavedRebuild(8);
+      case 2 -> catchUp();
+      case 3 -> rebuildBeside040();
+      default -> interruptedRebuild(Interruption.values()[rng.nextInt(Interruption.values().length)]);
+    }
+  }
+
+  /** Writes each volume's first pages, or a random part of them, taking turns page by page. */
+  void age(List<LiveVolume> volumes, int pages, int written) {
+    int[] order = new int[pages];
+    for (int i = 0; i < pages; i++) {
+      int other = rng.nextInt(i + 1);
+      order[i] = order[other];
+      order[other] = i;
+    }
+    for (int i = 0; i < written; i++) {
+      for (LiveVolume volume : volumes) {
+        volume.write((long) order[i] * PAGE_BLOCKS, PAGE_BLOCKS);
+      }
+      if (volumes.size() > 1 || i % 16 == 15 || i == written - 1) {
+        volumes.forEach(volume -> volume.awaitRequests(60));
+      }
+    }
+  }
+
+  /** Runs the start of a resync, waits for its end, and verifies the volume. */
+  static Cost resync(LiveCluster cluster, LiveVolume volume, LiveNode target, Runnable start) {
+    Cost before = readsBeside(cluster, target);
+    start.run();
+    cluster.await("the resync", 3_600, () -> volume.isInSync(target));
+    Cost after = readsBeside(cluster, target);
+    cluster.atMost("heap that plans still hold", target.planBytes, 0);
+    volume.verify();
+    return new Cost(after.reads - before.reads, after.bytes - before.bytes);
+  }
+
+  static Cost rebuild(LiveCluster cluster, LiveVolume volume) {
+    return resync(cluster, volume, cluster.node(2), () -> volume.addReplica(cluster.node(2)));
+  }
+
+  private static Cost readsBeside(LiveCluster cluster, LiveNode target) {
+    List<SimDisk> disks =
+        cluster.nodes.stream().filter(it -> it != target).map(it -> it.disk).toList();
+    return new Cost(
+        disks.stream().mapToLong(SimDisk::reads).sum(),
+        disks.stream().mapToLong(SimDisk::readBytes).sum());
+  }
+
+  private static void expectLargeReads(LiveCluster cluster, Cost cost, int pages) {
+    cluster.atMost("disk reads", cost.reads, pages * PAGE_BLOCKS * BLOCK_BYTES / (128.0 * 1024));
+  }
+
+  /** A rebuild takes one request for each 128 KiB. */
+  void rebuild(int sources) {
+    int pages = 2_048;
+    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveVolume volume = cluster.volume(sources);
+    age(List.of(volume), pages, pages);
+    expectLargeReads(cluster, rebuild(cluster, volume), pages);
+    cluster.atMost("resync bytes", cluster.resyncBytes, 1.1 * volume.writtenBytes);
+  }
+
+  /** So does a catch-up, however its changes are scattered over the volume. */
+  void catchUp() {
+    int changes = 512;
+    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveVolume volume = cluster.volume(2);
+    LiveNode away = cluster.node(1);
+    age(List.of(volume), 2_048, 2_048);
+    cluster.pass(10);
+    away.kill();
+    age(List.of(volume), 2_048, changes);
+    expectLargeReads(cluster, resync(cluster, volume, away, away::start), changes);
+  }
+
+  /**
+   * Between other volumes' pages, a hard disk reads on. The others skip them, since that is cheaper.
+   */
+  void interleavedRebuild(int count) {
+    int pages = 512;
+    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    List<LiveVolume> volumes = Stream.generate(() -> cluster.volume(1)).limit(count).toList();
+    age(volumes, pages, pages);
+    LiveVolume volume = volumes.getFirst();
+    for (int page = 0; page < 32; page++) { // lets the store measure its disk
+      volume.readAndVerify((long) page * PAGE_BLOCKS, PAGE_BLOCKS);
+    }
+    volume.awaitRequests(10);
+    Cost cost = rebuild(cluster, volume);
+    if (cluster.disk == DiskProfile.HDD) {
+      expectLargeReads(cluster, cost, pages);
+    } else {
+      cluster.atMost("disk reads", cost.reads, 1.1 * pages);
+      cluster.atMost("bytes read", cost.bytes, 2.0 * volume.writtenBytes);
+    }
+  }
+
+  /** At feature level 4 no page is read twice, and no message is new. */
+  void rebuildBeside040() {
+    int pages = 512;
+    LiveCluster cluster = liveness.cluster(4, 0);
+    LiveVolume volume = cluster.volume(1);
+    age(List.of(volume), pages, pages);
+    cluster.atMost("disk reads", rebuild(cluster, volume).reads, 1.1 * pages);
+  }
+
+  /**
+   * A rebuild of 32 s beside writes, trims and snapshots, interrupted every 10 s, finishes with at
+   * most 1.3 times the data; twice if the target loses power. Small caches give it several windows.
+   */
+  void interruptedRebuild(Interruption interruption) {
+    int pages = 1_024;
+    int sources = 1 + rng.nextInt(2);
+    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 1);
+    LiveNode target = cluster.node(2);
+    if (rng.oneIn(2)) {
+      target.kill();
+      target.cacheBytes = 1;
+      target.start();
+    }
+    LiveVolume volume = cluster.volume(sources);
+    age(List.of(volume), 4 * pages, pages);
+    volume.addReplica(target);
+    for (int second = 1; !cluster.within(1, () -> volume.isInSync(target)); second++) {
+      cluster.atMost("seconds of rebuild", second, 120);
+      volume.trim(rng.nextInt(4 * pages * PAGE_BLOCKS), 1 + rng.nextInt(16));
+      volume.awaitRequests(10);
+      age(List.of(volume), 4 * pages, 2);
+      if (second % 3 == 0) {
+        volume.snapshot(2);
+      }
+      if (second % 10 == 0 && !volume.isInSync(target)) {
+        liveness.interrupt(cluster, volume, interruption, sources);
+      }
+    }
+    double factor = interruption == Interruption.TARGET_POWER_LOSS ? 2 : 1.3;
+    cluster.atMost("resync bytes", cluster.resyncBytes, factor * volume.writtenBytes);
+    cluster.atMost("heap that plans still hold", target.planBytes, 0);
+    volume.verify();
+  }
+}
