@@ -26,11 +26,12 @@ final class AgedData {
   }
 
   void runOne() {
-    switch (rng.nextInt(5)) {
+    switch (rng.nextInt(6)) {
       case 0 -> rebuild(1 + rng.nextInt(2));
       case 1 -> interleavedRebuild(8);
       case 2 -> catchUp();
       case 3 -> rebuildBeside040();
+      case 4 -> idleTime();
       default -> interruptedRebuild(Interruption.values()[rng.nextInt(Interruption.values().length)]);
     }
   }
@@ -167,5 +168,32 @@ final class AgedData {
     cluster.atMost("resync bytes", cluster.resyncBytes, factor * volume.writtenBytes);
     cluster.atMost("heap that plans still hold", target.planBytes, 0);
     volume.verify();
+  }
+
+  /**
+   * After idle time, a first scan takes one request for each 128 KiB on any disk that is short of
+   * requests. That holds through a restart, a snapshot and a few writes while the data moves.
+   */
+  void idleTime() {
+    int pages = 1_024;
+    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveNode node = cluster.node(0);
+    List<LiveVolume> volumes = Stream.generate(() -> cluster.volume(1)).limit(2).toList();
+    volumes.forEach(volume -> volume.trim(0, LiveVolume.BLOCKS));
+    volumes.forEach(volume -> volume.awaitRequests(10));
+    age(volumes, pages, pages);
+    LiveVolume volume = volumes.getFirst();
+    cluster.await("defragmentation", 70, () -> node.store.counters().defragmentedBlocks() > 0);
+    volume.snapshot(1);
+    age(List.of(volume), pages, 2);
+    node.kill();
+    node.start();
+    volumes.forEach(it -> it.attach(node));
+    cluster.pass(90);
+    long before = node.disk.reads();
+    volumes.forEach(it -> it.readAndVerify(0, pages * PAGE_BLOCKS));
+    volumes.forEach(it -> it.awaitRequests(60));
+    expectLargeReads(cluster, new Cost(node.disk.reads() - before, 0), 2 * pages);
+    volumes.forEach(LiveVolume::verify);
   }
 }

@@ -56,4 +56,9 @@ final class AgedDataTest {
 
     assertThat(cluster.extentsDescribed).isEqualTo(8);
   }
+
+  @Test
+  void idleTimeUndoesAgeingAlsoAfterARestart() {
+    assertThatCode(aged::idleTime).doesNotThrowAnyException();
+  }
 }

@@ -34,6 +34,7 @@ final class LiveNode {
   final long replica;
   SimDisk disk;
   ReplicaHost host;
+  LogStore store;
 
   /** Applies from the next start. */
   long cacheBytes = 8 << 20;
@@ -78,7 +79,7 @@ final class LiveNode {
       StoreFormat.formatIfBlank(
           disk, cluster.pool, new DiskIdentity("sim", id, "default", replica), 4 << 20);
       Disk cached = WriteBackDisk.open(disk, memory, cluster.pool, timers);
-      LogStore store =
+      store =
           LogStore.open(cached, cluster.pool, timers, new StoreOptions(0, ScrubPlan.NEVER).within(new Budget(), cacheBytes));
       DiskPool engine =
           DiskPool.open(List.of(store), cluster.pool, timers, roster, PoolOptions.DEFAULT);
@@ -87,6 +88,12 @@ final class LiveNode {
       throw new UncheckedIOException(e);
     }
     host.start();
+    tick();
+  }
+
+  private void tick() {
+    store.tick();
+    timers.after(LiveCluster.SECOND, this::tick);
   }
 
   NodePorts ports(RecordStore records) {

@@ -393,7 +393,7 @@ public final class NodeMetrics {
       checkpoints = counted("checkpoints", "Checkpoints written.");
       collectedBlocks = counted("collected_blocks", "Blocks moved by garbage collection.");
       defragmentedBlocks =
-          counted("defragmented_blocks", "Scanned blocks rewritten in address order.");
+          counted("defragmented_blocks", "Scattered blocks rewritten in address order.");
       balancedBytes = counted("balanced_bytes", "Bytes copied to other disks for balance.");
       discardedBytes = counted("discarded_bytes", "Bytes of free space discarded.");
       syncs = counted("syncs", "Syncs and synchronous writes of the device.");

@@ -1,5 +1,6 @@
 package io.ashlar.store.engine;
 
+import java.util.Collection;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
@@ -229,6 +230,7 @@ public final class Engine {
     }
     cache.shrink();
     optional.tick();
+    defragmenter.tick();
     long clientBytes = counters.writtenBytes(WriteCause.CLIENT);
     if (discarder.isEnabled() && counters.discardedBytes() > 0) {
       gc.freeEarly(clientBytes - clientBytesAtTick < QUIET_BYTES);
@@ -458,6 +460,17 @@ public final class Engine {
     @Override
     public OpenReplica replica(int number) {
       return replicas.replica(number);
+    }
+
+    @Override
+    public Collection<OpenReplica> replicas() {
+      return replicas.all();
+    }
+
+    /** Without a clock, the disk would stay unmeasured. */
+    @Override
+    public boolean isShortOfRequests() {
+      return node.nanos() != 0 && scheduler.device().requestCost().mayBeHigh();
     }
 
     @Override

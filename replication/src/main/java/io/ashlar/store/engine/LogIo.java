@@ -181,7 +181,7 @@ public final class LogIo implements ReplicaIo {
       boolean reserved,
       Hold hold,
       ReplicaStore.Callback done) {
-    engine.defragmenter.written();
+    engine.defragmenter.written(replica.content().number(), !reserved);
     if (reserved) { // only live writes have a reservation
       engine.scheduler.clientActive();
     }
@@ -238,6 +238,7 @@ public final class LogIo implements ReplicaIo {
 
   @Override
   public void read(BlockLookup located, IoOwner owner, ReplicaStore.ReadCallback done) {
+    engine.defragmenter.requested();
     BlockRun run = located.run();
     if (status.isFailed() || located.places().length == 0) {
       timers.after(0, () -> status.completeRead(run, done));

@@ -30,6 +30,9 @@ public final class RequestCost {
   /** A longer wait is a fault, and says nothing about the device's rate. */
   private static final long SAMPLE_NANOS_MAX = 250_000_000;
 
+  /** About 6,700 IOPS. */
+  private static final long HIGH_NANOS = 150_000;
+
   private long completedAt;
   private int samples;
   private double meanNanos;
@@ -51,7 +54,12 @@ public final class RequestCost {
         : Math.clamp(Math.round(meanNanos / PAGE_NANOS), PAGES_MIN, PAGES_MAX);
   }
 
-  /** The same for a plan. An unmeasured device counts as slow; the plan's reads then measure it. */
+  /** Whether the device is short of requests, or has had too few reads to rule that out. */
+  public boolean mayBeHigh() {
+    return samples < SAMPLES_AVERAGED || meanNanos >= HIGH_NANOS;
+  }
+
+  /** {@link #pages} for a plan. An unmeasured device counts as slow; the plan's reads then measure it. */
   public int pagesForPlanning() {
     return samples < SAMPLES_MIN ? PAGES_MAX : pages();
   }

@@ -2,6 +2,7 @@ package io.ashlar.store.gc.internal;
 
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
+import java.util.Collection;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.PayloadPool;
@@ -24,7 +25,8 @@ import io.ashlar.store.segment.Segments;
 import java.util.stream.IntStream;
 
 /**
- * Rewrites scattered extents in address order once a large read has touched them. The moves are
+ * Rewrites scattered extents in address order once a large read has touched them, or while a
+ * disk that is short of requests is idle. The moves are
  * those of {@link SegmentCleaner}: each takes effect only if the map still points at the old
  * location. One extent at a time; loop thread only.
  */
@@ -40,10 +42,23 @@ public final class Defragmenter {
   /** Beside client I/O, it pauses this many times as long as it has worked. */
   private static final int BUSY_PAUSE_FACTOR = 9;
 
+  /** A disk is idle after this many seconds with only a few reads and writes in each. */
+  private static final int IDLE_SECONDS = 60;
+
+  private static final int IDLE_REQUESTS_MAX = 20;
+
+  /** Keeps a trickle of writes from having the same extents rewritten all the time. */
+  private static final int ROUND_SECONDS_MIN = 600;
+
   /** Callbacks into the engine. */
   public interface Host {
     /** The replica with this number, or null if it was deleted. */
     OpenReplica replica(int number);
+
+    Collection<OpenReplica> replicas();
+
+    /** Whether scattered data may cost this disk enough to rewrite it before anything scans it. */
+    boolean isShortOfRequests();
 
     /** False while garbage collection needs the free segments. */
     boolean hasSpareSegments();
@@ -59,7 +74,12 @@ public final class Defragmenter {
   private final LogStream stream;
   private final Host host;
   private final ScannedExtents scanned = new ScannedExtents();
+  private final AgedExtents aged = new AgedExtents();
   private final WearBudget wear;
+  private long seconds;
+  private long idleFrom = IDLE_SECONDS;
+  private long nextRoundAt;
+  private int requestsThisSecond;
   private boolean busy;
   private boolean clientsActive;
   private boolean stopped;
@@ -95,8 +115,41 @@ public final class Defragmenter {
     }
   }
 
-  public void written() {
+  /**
+   * @param copied whether the blocks come from another replica or disk
+   */
+  public void written(int replica, boolean copied) {
     clientsActive = true;
+    requested();
+    if (copied) {
+      aged.copiedTo(replica);
+    }
+  }
+
+  /** Notes a request of a client, a resync or a copy. */
+  public void requested() {
+    if (++requestsThisSecond > IDLE_REQUESTS_MAX) {
+      idleFrom = seconds + 1 + IDLE_SECONDS;
+    }
+  }
+
+  /** Call every second. */
+  public void tick() {
+    seconds++;
+    requestsThisSecond = 0;
+    if (usesIdleTime() && aged.isEmpty() && seconds >= nextRoundAt) {
+      aged.beginRound(host.replicas());
+      nextRoundAt = aged.isEmpty() ? seconds : seconds + ROUND_SECONDS_MIN;
+    }
+    pump();
+  }
+
+  private boolean usesIdleTime() {
+    return seconds >= idleFrom && host.isShortOfRequests();
+  }
+
+  private boolean hasWork() {
+    return (!scanned.isEmpty() || (!aged.isEmpty() && usesIdleTime())) && !wear.isExhausted();
   }
 
   private static boolean isScattered(long[] places) {
@@ -117,7 +170,7 @@ public final class Defragmenter {
 
   /** Continues if it was waiting for space or for its budget. */
   public void pump() {
-    if (!busy && !scanned.isEmpty() && !wear.isExhausted()) {
+    if (!busy && hasWork()) {
       pause(0);
     }
   }
@@ -128,9 +181,13 @@ public final class Defragmenter {
   }
 
   private void next() {
-    busy = !stopped && !scanned.isEmpty() && !wear.isExhausted() && host.hasSpareSegments();
-    if (busy) {
-      new Rewrite(scanned.take()).start();
+    busy = false;
+    if (!stopped && hasWork() && host.hasSpareSegments()) {
+      ScannedExtents.Extent extent = scanned.isEmpty() ? aged.take() : scanned.take();
+      if (extent != null) {
+        busy = true;
+        new Rewrite(extent).start();
+      }
     }
   }
 

@@ -1,2 +1,2 @@
-/** Defragmentation of scanned data. */
+/** Defragmentation of scattered data. */
 package io.ashlar.store.gc.internal;
