@@ -2,6 +2,14 @@ package io.ashlar.runtime;
 
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 
+import io.ashlar.model.internal.BlockSpan;
+import java.util.Collections;
+import java.util.ArrayList;
+import io.ashlar.model.internal.BlockPositions;
+import io.ashlar.model.internal.DiskOrder;
+import io.ashlar.store.internal.BulkPlan;
+import io.ashlar.store.internal.IoOwner;
+import java.util.List;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
@@ -45,6 +53,7 @@ final class CloneHydrator {
 
   private final Deque<Long> extents = new ArrayDeque<>();
   private final TreeSet<Long> damaged = new TreeSet<>();
+  private BulkPlan plan;
   private long nextToList;
   private String reported = "";
   private long copiedBlocks;
@@ -68,6 +77,7 @@ final class CloneHydrator {
     this.own = own;
     this.clone = clone;
     this.sources = sources;
+    this.plan = new BulkPlan(own.bulkBudget());
   }
 
   void start(long delayNanos) {
@@ -117,6 +127,7 @@ final class CloneHydrator {
   /** The replica is being deleted, or the process is stopping. */
   void stop() {
     stopped = true;
+    plan.dropBlocks();
   }
 
   /** Since the process started. */
@@ -135,6 +146,7 @@ final class CloneHydrator {
 
   private void step() {
     if (ended()) {
+      plan.dropBlocks();
       return;
     }
     CloneSource source = machine.meta().source().orElseThrow();
@@ -145,7 +157,18 @@ final class CloneHydrator {
     } else if (isDeferred()) {
       after(DEFERRED_POLL_NANOS);
     } else if (!extents.isEmpty()) {
+      plan.visit();
       compare(extents.poll());
+    } else if (plan.hasBatch()) {
+      budget.admit(this::copyBatch);
+    } else if (!plan.isCollecting() && plan.hasExtents()) {
+      compare(plan.takeExtent());
+    } else if (!plan.isCollecting()) {
+      plan = new BulkPlan(own.bulkBudget());
+      step();
+    } else if (plan.isFull() || (plan.hasExtents() && nextToList == ChangedExtents.END)) {
+      plan.endCollecting();
+      step();
     } else if (nextToList < ChangedExtents.END) {
       sources.store(source).changes(Version.NONE, nextToList, this::listed);
     } else if (damaged.isEmpty()) {
@@ -159,6 +182,9 @@ final class CloneHydrator {
     if (result != Result.OK || clone.sourceState() != SourceState.HERE) {
       after(RETRY_NANOS);
       return;
+    }
+    if (nextToList == 0) {
+      plan = new BulkPlan(own.bulkBudget()); // the budget may have changed during a deferral
     }
     ChangedExtents page = found.below(Blocks.extentsIn(machine.meta().sizeBytes()));
     page.extentsWithData().forEach(extents::add);
@@ -180,30 +206,93 @@ final class CloneHydrator {
           } else if (overlay.inherited().isEmpty()) {
             step();
           } else {
-            budget.admit(endTurn -> copy(extent, overlay.inherited(), endTurn));
+            copyOrDefer(extent, overlay.inherited());
           }
         });
   }
 
-  private void copy(long extent, Map<Integer, Long> masks, Runnable endTurn) {
-    clone.readSource(
-        extent,
-        (result, run) -> {
-          if (result != Result.OK) {
-            endTurn.run();
-            again(extent);
-            return;
+  /** The plan takes the volume's scattered blocks. A single short run is only sparse. */
+  private void copyOrDefer(long extent, Map<Integer, Long> masks) {
+    Runnable copy = () -> budget.admit(endTurn -> copy(extent, masks, endTurn));
+    if (!plan.isCollecting() || !masks.containsKey(0) || ended()) {
+      copy.run();
+      return;
+    }
+    clone.positions(
+        extent << Blocks.EXTENT_SHIFT,
+        (result, all) -> {
+          BlockPositions wanted = result == Result.OK ? all.only(masks.get(0)) : BlockPositions.none();
+          if (!ended() && wanted.isScattered() && wanted.runs() > 1 && plan.add(extent, wanted)) {
+            step();
+          } else {
+            copy.run();
           }
-          long before = copiedBlocks;
-          fill(
-              run,
-              masks.entrySet().iterator(),
-              applied -> {
-                run.release();
-                endTurn.run();
-                copied(extent, applied, copiedBlocks > before);
-              });
         });
+  }
+
+  /** Whatever the clone has written or trimmed since is newer. Errors are left to the comparison. */
+  private void copyBatch(Runnable endTurn) {
+    copyRuns(
+        plan.hasBatch() ? plan.takeBatch() : List.of(),
+        Map.of(0, -1L),
+        IoOwner.BULK_COPY,
+        result -> {
+          if (result != Result.OK) {
+            plan.dropBlocks();
+          }
+          endTurn.run();
+          after(ports.timing().clonePause());
+        });
+  }
+
+  /** After a plan, little is left of an extent, and each further block would cost a request. */
+  private void copy(long extent, Map<Integer, Long> masks, Runnable endTurn) {
+    long wanted = plan.isCollecting() ? -1 : masks.values().stream().reduce(0L, (a, b) -> a | b);
+    long first = extent << Blocks.EXTENT_SHIFT;
+    long before = copiedBlocks;
+    copyRuns(
+        BlockSpan.of(wanted).stream()
+            .map(span -> new DiskOrder.Run(first + span.from(), span.count()))
+            .toList(),
+        masks,
+        IoOwner.COPY,
+        result -> {
+          endTurn.run();
+          copied(extent, result, copiedBlocks > before);
+        });
+  }
+
+  /** Reads the runs at once, and reports the worst result. */
+  private void copyRuns(
+      List<DiskOrder.Run> runs, Map<Integer, Long> masks, IoOwner owner, ReplicaStore.Callback done) {
+    List<Result> results = new ArrayList<>();
+    ReplicaStore.Callback one =
+        result -> {
+          results.add(result);
+          if (results.size() > runs.size()) {
+            done.done(Collections.max(results));
+          }
+        };
+    for (DiskOrder.Run wanted : runs) {
+      clone.readSource(
+          wanted.firstBlock(),
+          wanted.count(),
+          owner,
+          (result, run) -> {
+            if (result != Result.OK) {
+              one.done(result);
+              return;
+            }
+            fill(
+                run,
+                masks.entrySet().iterator(),
+                applied -> {
+                  run.release();
+                  one.done(applied);
+                });
+          });
+    }
+    one.done(Result.OK);
   }
 
   /** Writes the intact blocks of each mask to its snapshot, or to the volume. */
@@ -214,7 +303,7 @@ final class CloneHydrator {
       return;
     }
     Map.Entry<Integer, Long> mask = masks.next();
-    BlockRun selected = select(run, mask.getKey(), mask.getValue());
+    BlockRun selected = select(run, mask.getKey(), mask.getValue() >>> (run.firstBlock() % Blocks.EXTENT_BLOCKS));
     machine.fill(
         selected,
         result -> {

@@ -204,12 +204,12 @@ final class ClonedStore implements ReplicaStore {
         });
   }
 
-  /** Reads an extent of the source for hydration; see {@link #lookAtSource}. */
-  void readSource(long extent, ReadCallback done) {
+  /** Reads the source for hydration; see {@link #lookAtSource}. */
+  void readSource(long block, int count, IoOwner owner, ReadCallback done) {
     lookAtSource(
-        (store, first, blocks, then) -> store.read(first, blocks, IoOwner.COPY, then),
-        extent << Blocks.EXTENT_SHIFT,
-        Blocks.EXTENT_BLOCKS,
+        (store, first, blocks, then) -> store.read(first, blocks, owner, then),
+        block,
+        count,
         done);
   }
 

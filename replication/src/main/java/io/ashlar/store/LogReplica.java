@@ -364,12 +364,17 @@ public final class LogReplica implements ReplicaStore {
    * Reads from a single map. For a snapshot address, that excludes blocks shared with newer maps.
    */
   public void readKept(long first, int count, ReadCallback done) {
+    readKept(first, count, IoOwner.COPY, done);
+  }
+
+  @Internal
+  public void readKept(long first, int count, IoOwner reader, ReadCallback done) {
     state.lookUpIn(
         content.map(Address.snapshot(first)),
         first,
         count,
         done,
-        found -> io.read(found, IoOwner.COPY, done));
+        found -> io.read(found, reader, done));
   }
 
   /** Finds the next written extent in one snapshot's own map; 0 selects the volume's. */

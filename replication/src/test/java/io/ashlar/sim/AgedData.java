@@ -26,12 +26,13 @@ final class AgedData {
   }
 
   void runOne() {
-    switch (rng.nextInt(6)) {
+    switch (rng.nextInt(7)) {
       case 0 -> rebuild(1 + rng.nextInt(2));
       case 1 -> interleavedRebuild(8);
       case 2 -> catchUp();
       case 3 -> rebuildBeside040();
       case 4 -> idleTime();
+      case 5 -> flatten();
       default -> interruptedRebuild(Interruption.values()[rng.nextInt(Interruption.values().length)]);
     }
   }
@@ -124,6 +125,29 @@ final class AgedData {
       cluster.atMost("disk reads", cost.reads, 1.1 * pages);
       cluster.atMost("bytes read", cost.bytes, 2.0 * volume.writtenBytes);
     }
+  }
+
+  /** So does flattening, beside the clone's own writes, trims and snapshots. */
+  void flatten() {
+    int pages = 1_024;
+    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveNode node = cluster.node(0);
+    LiveVolume source = cluster.volume(1);
+    age(List.of(source), pages, pages);
+    LiveVolume clone = source.linkedClone(source.snapshot(1));
+    long before = node.disk.reads();
+    node.host.startHydration(clone.id());
+    for (int step = 0; step < 6; step++) {
+      clone.trim(rng.nextInt(pages * PAGE_BLOCKS), 1 + rng.nextInt(4));
+      age(List.of(clone), pages, 1);
+      if (step == 4) { // the blocks that it keeps are read one by one
+        clone.snapshot(1);
+      }
+    }
+    cluster.await("flattening", 60, () -> !clone.readsSourceOn(node));
+    expectLargeReads(cluster, new Cost(node.disk.reads() - before, 0), pages);
+    cluster.atMost("heap that plans still hold", node.planBytes, 0);
+    clone.verify();
   }
 
   /** At feature level 4 no page is read twice, and no message is new. */

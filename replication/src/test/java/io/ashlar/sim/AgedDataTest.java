@@ -36,6 +36,11 @@ final class AgedDataTest {
   }
 
   @Test
+  void flatteningReadsInDiskOrder() {
+    assertThatCode(aged::flatten).doesNotThrowAnyException();
+  }
+
+  @Test
   void aReleasedPeerGetsNoNewMessage() {
     assertThatCode(aged::rebuildBeside040).doesNotThrowAnyException();
   }

@@ -1,6 +1,5 @@
 package io.ashlar.store.engine;
 
-import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.read.JoinedReads;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.PayloadPool;
@@ -245,7 +244,7 @@ public final class LogIo implements ReplicaIo {
       return;
     }
     new VerifiedRead(
-            owner.ioClass() == IoClass.RESYNC ? joined.diskFor(owner) : engine.scheduler.diskFor(owner),
+            owner.isBulk() ? joined.diskFor(owner) : engine.scheduler.diskFor(owner),
             pool,
             engine.segments,
             run,

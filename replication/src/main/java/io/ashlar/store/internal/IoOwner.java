@@ -6,10 +6,19 @@ import java.util.function.BooleanSupplier;
  * The originator of a read.
  *
  * @param cancelled once true it stays true, and queued reads are dropped
+ * @param isBulk whether its small reads may wait a moment, to be joined with others
  */
-public record IoOwner(IoClass ioClass, BooleanSupplier cancelled) {
+public record IoOwner(IoClass ioClass, BooleanSupplier cancelled, boolean isBulk) {
   public static final IoOwner CLIENT = of(IoClass.CLIENT);
   public static final IoOwner COPY = of(IoClass.COPY);
+
+  /** A copy that follows a {@link BulkPlan}. */
+  public static final IoOwner BULK_COPY = new IoOwner(IoClass.COPY, () -> false, true);
+
+  /** A resync's source cannot tell which reads follow a plan, so it joins them all. */
+  public IoOwner(IoClass ioClass, BooleanSupplier cancelled) {
+    this(ioClass, cancelled, ioClass == IoClass.RESYNC);
+  }
 
   /** An owner that never cancels. */
   public static IoOwner of(IoClass ioClass) {

@@ -23,7 +23,7 @@ interface MovePolicy {
   boolean movesCorruptBlocks();
 
   /**
-   * Called after each extent, and so before the switch.
+   * Called after each extent or batch of a bulk read, and so before the switch.
    *
    * @param next OK continues the move, and any other result aborts it
    */

@@ -3,6 +3,7 @@ package io.ashlar.store.pool;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static io.ashlar.model.Blocks.EXTENT_SHIFT;
 
+import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
@@ -51,6 +52,7 @@ final class ShardMove {
   private final long endBlock;
   private final MovePolicy policy;
   private final Callback done;
+  private final ShardPrefetch prefetch;
   private State state = State.MIRRORING;
   private Result outcome = Result.OK;
 
@@ -91,6 +93,7 @@ final class ShardMove {
     this.endBlock = replica.spread().endBlock(shard);
     this.policy = policy;
     this.done = done;
+    this.prefetch = new ShardPrefetch(source, target, endBlock, new PrefetchHost());
   }
 
   /** Starts copying once all unmirrored writes have completed. */
@@ -212,11 +215,58 @@ final class ShardMove {
       // A pending write may still add the block it replaces to the source's snapshots.
       replica.afterWrites(this::nextSnapshot);
     } else {
-      long extent = next.extents()[0];
-      source.readKept(
-          Address.of(snapshot, extent << EXTENT_SHIFT),
-          EXTENT_BLOCKS,
-          (read, run) -> copy(extent, next.versions()[0], read, run));
+      read(next.extents()[0], next.versions()[0]);
+    }
+  }
+
+  private void read(long extent, long version) {
+    ReadCallback then = (result, run) -> copy(extent, version, result, run);
+    if (snapshot != 0) {
+      source.readKept(Address.of(snapshot, extent << EXTENT_SHIFT), EXTENT_BLOCKS, then);
+    } else if (prefetch.covers(extent)) {
+      prefetch.read(extent, then);
+    } else {
+      prefetch.start(extent, () -> prefetch.read(extent, then));
+    }
+  }
+
+  private final class PrefetchHost implements ShardPrefetch.Host {
+    @Override
+    public boolean isCopying() {
+      return state == State.COPYING;
+    }
+
+    @Override
+    public void write(List<BlockRun> runs, Runnable then) {
+      if (!isCopying()) {
+        runs.forEach(BlockRun::release);
+        return;
+      }
+      int bytes = runs.stream().mapToInt(run -> run.payloadOffset(run.count())).sum();
+      applying = true;
+      FanIn all = new FanIn(runs.size() + 1, result -> written(result, bytes, then));
+      runs.forEach(run -> target.applyIfNewer(run, false, to.track(all)));
+      all.done(Result.OK);
+    }
+
+    private void written(Result result, int bytes, Runnable then) {
+      Result observed = pool.observe(to, result); // may abort, which must leave the cleanup to this
+      applying = false;
+      if (!isCopying()) {
+        cleanUpIfAborted();
+      } else if (observed != Result.OK) {
+        abort(result == Result.NO_SPACE ? Result.NO_SPACE : Result.GONE);
+      } else {
+        policy.extentCopied(
+            bytes,
+            verdict -> {
+              if (verdict != Result.OK) {
+                abort(verdict);
+              } else if (isCopying()) {
+                then.run();
+              }
+            });
+      }
     }
   }
 
@@ -379,6 +429,7 @@ final class ShardMove {
       return;
     }
     state = State.DONE;
+    prefetch.close();
     replica.moveEnded();
     done.done(outcome);
   }
