@@ -1,11 +1,11 @@
 package io.ashlar.protocol;
 
-import io.ashlar.model.FeatureLevel;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.env.Link;
 import io.ashlar.model.CloneSource;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Source;
 import java.util.List;

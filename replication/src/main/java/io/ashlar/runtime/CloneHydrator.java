@@ -2,29 +2,29 @@ package io.ashlar.runtime;
 
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 
-import io.ashlar.model.internal.BlockSpan;
-import java.util.Collections;
-import java.util.ArrayList;
-import io.ashlar.model.internal.BlockPositions;
-import io.ashlar.model.internal.DiskOrder;
-import io.ashlar.store.internal.BulkPlan;
-import io.ashlar.store.internal.IoOwner;
-import java.util.List;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.BlockPositions;
+import io.ashlar.model.internal.BlockSpan;
 import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.DiskOrder;
 import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.runtime.ClonedStore.SourceState;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
+import io.ashlar.store.internal.BulkPlan;
+import io.ashlar.store.internal.IoOwner;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeSet;
@@ -221,7 +221,8 @@ final class CloneHydrator {
     clone.positions(
         extent << Blocks.EXTENT_SHIFT,
         (result, all) -> {
-          BlockPositions wanted = result == Result.OK ? all.only(masks.get(0)) : BlockPositions.none();
+          BlockPositions wanted =
+              result == Result.OK ? all.only(masks.get(0)) : BlockPositions.none();
           if (!ended() && wanted.isScattered() && wanted.runs() > 1 && plan.add(extent, wanted)) {
             step();
           } else {
@@ -230,7 +231,9 @@ final class CloneHydrator {
         });
   }
 
-  /** Whatever the clone has written or trimmed since is newer. Errors are left to the comparison. */
+  /**
+   * Whatever the clone has written or trimmed since is newer. Errors are left to the comparison.
+   */
   private void copyBatch(Runnable endTurn) {
     copyRuns(
         plan.hasBatch() ? plan.takeBatch() : List.of(),
@@ -264,7 +267,10 @@ final class CloneHydrator {
 
   /** Reads the runs at once, and reports the worst result. */
   private void copyRuns(
-      List<DiskOrder.Run> runs, Map<Integer, Long> masks, IoOwner owner, ReplicaStore.Callback done) {
+      List<DiskOrder.Run> runs,
+      Map<Integer, Long> masks,
+      IoOwner owner,
+      ReplicaStore.Callback done) {
     List<Result> results = new ArrayList<>();
     ReplicaStore.Callback one =
         result -> {
@@ -303,7 +309,8 @@ final class CloneHydrator {
       return;
     }
     Map.Entry<Integer, Long> mask = masks.next();
-    BlockRun selected = select(run, mask.getKey(), mask.getValue() >>> (run.firstBlock() % Blocks.EXTENT_BLOCKS));
+    BlockRun selected =
+        select(run, mask.getKey(), mask.getValue() >>> (run.firstBlock() % Blocks.EXTENT_BLOCKS));
     machine.fill(
         selected,
         result -> {

@@ -1,7 +1,5 @@
 package io.ashlar.runtime;
 
-import io.ashlar.store.internal.BulkBudget;
-import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.PayloadPool;
@@ -13,6 +11,7 @@ import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.store.ReplicaStore;
@@ -22,6 +21,7 @@ import io.ashlar.store.ReplicaStore.ExtentsCallback;
 import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
+import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.internal.Layers;
@@ -207,10 +207,7 @@ final class ClonedStore implements ReplicaStore {
   /** Reads the source for hydration; see {@link #lookAtSource}. */
   void readSource(long block, int count, IoOwner owner, ReadCallback done) {
     lookAtSource(
-        (store, first, blocks, then) -> store.read(first, blocks, owner, then),
-        block,
-        count,
-        done);
+        (store, first, blocks, then) -> store.read(first, blocks, owner, then), block, count, done);
   }
 
   /** A block of the source is repaired there, and thereby for all of its clones. */
@@ -373,7 +370,8 @@ final class ClonedStore implements ReplicaStore {
               .store(source())
               .positions(
                   Address.of(source().snapshot().number(), Address.block(firstBlock)),
-                  (found, below) -> done.accept(result, found == Result.OK ? its.over(below) : its));
+                  (found, below) ->
+                      done.accept(result, found == Result.OK ? its.over(below) : its));
         });
   }
 

@@ -7,9 +7,9 @@ import java.util.Deque;
 import java.util.function.Consumer;
 
 /**
- * Lets the clones of a pool copy one extent or batch at a time, in turn. After each it pauses for as long as
- * the copy took, so all hydration together leaves half of the disks' time to other I/O. Loop thread
- * only.
+ * Lets the clones of a pool copy one extent or batch at a time, in turn. After each it pauses for
+ * as long as the copy took, so all hydration together leaves half of the disks' time to other I/O.
+ * Loop thread only.
  */
 final class HydrationBudget {
   private final Clock clock;

@@ -2,8 +2,6 @@ package io.ashlar.store;
 
 import static io.ashlar.model.Invariants.check;
 
-import io.ashlar.store.internal.BulkBudget;
-import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
@@ -17,8 +15,10 @@ import io.ashlar.store.engine.EngineStatus;
 import io.ashlar.store.engine.LogIo;
 import io.ashlar.store.engine.ReplicaTable;
 import io.ashlar.store.format.Format;
+import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.DiskActivity;
 import io.ashlar.store.internal.DiskScheduler;
+import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.log.TailMarks;
 import io.ashlar.store.map.MapCache;

@@ -1,14 +1,14 @@
 package io.ashlar.store;
 
-import io.ashlar.store.internal.BulkBudget;
-import io.ashlar.model.internal.BlockPositions;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.TailEntry;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
+import io.ashlar.model.internal.Internal;
+import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.DiskScheduler;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;

@@ -332,7 +332,15 @@ public final class MessageCodec {
       case FORWARD_OPEN -> ForwardedCodec.open(request, in);
       case FORWARD_SERVING -> new Forwarded.Serving(request, in.i64(), in.i64());
       case PROBE -> new Probe(request);
-      case SWEEP_BEGIN, SWEEP_ADVANCE, SWEEP_ADVANCED, LIST_CHANGES, CHANGES, DESCRIBE, DESCRIBED, LOCATE, LOCATED ->
+      case SWEEP_BEGIN,
+          SWEEP_ADVANCE,
+          SWEEP_ADVANCED,
+          LIST_CHANGES,
+          CHANGES,
+          DESCRIBE,
+          DESCRIBED,
+          LOCATE,
+          LOCATED ->
           SweepCodec.read(header, in);
       case FORWARD_PING -> new Forwarded.Ping(request);
       case FORWARD_ENDED -> new Forwarded.Ended(request, in.text());

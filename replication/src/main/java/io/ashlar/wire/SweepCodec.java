@@ -3,14 +3,14 @@ package io.ashlar.wire;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static io.ashlar.wire.FrameHeader.require;
 
-import java.util.Arrays;
-import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.Blocks;
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.model.internal.ResyncMarks;
 import io.ashlar.wire.internal.Sweep;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** The bodies of {@link Sweep} messages; see docs/internals/protocol.md. */
@@ -74,7 +74,9 @@ final class SweepCodec {
       }
       case Sweep.Located m -> {
         to.i32(m.cachedExtents()).i32(m.positions().requestPages()).i64(m.positions().mask());
-        Arrays.stream(m.positions().pages()).filter(it -> it != BlockPositions.NONE).forEach(to::i64);
+        Arrays.stream(m.positions().pages())
+            .filter(it -> it != BlockPositions.NONE)
+            .forEach(to::i64);
         yield Command.LOCATED;
       }
     };

@@ -33,7 +33,10 @@ final class AgedData {
       case 3 -> rebuildBeside040();
       case 4 -> idleTime();
       case 5 -> flatten();
-      default -> interruptedRebuild(Interruption.values()[rng.nextInt(Interruption.values().length)]);
+      default -> {
+        List<Interruption> all = List.of(Interruption.values());
+        interruptedRebuild(all.get(rng.nextInt(all.size())));
+      }
     }
   }
 
@@ -106,7 +109,8 @@ final class AgedData {
   }
 
   /**
-   * Between other volumes' pages, a hard disk reads on. The others skip them, since that is cheaper.
+   * Between other volumes' pages, a hard disk reads on. The others skip them, since that is
+   * cheaper.
    */
   void interleavedRebuild(int count) {
     int pages = 512;

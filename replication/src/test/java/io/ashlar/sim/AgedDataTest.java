@@ -47,7 +47,9 @@ final class AgedDataTest {
 
   @Test
   void aRebuildSurvivesEveryInterruption() {
-    assertThat(Liveness.Interruption.values()).allSatisfy(each -> assertThatCode(() -> aged.interruptedRebuild(each)).doesNotThrowAnyException());
+    assertThat(Liveness.Interruption.values())
+        .allSatisfy(
+            each -> assertThatCode(() -> aged.interruptedRebuild(each)).doesNotThrowAnyException());
   }
 
   @Test

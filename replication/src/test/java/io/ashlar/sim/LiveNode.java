@@ -1,6 +1,5 @@
 package io.ashlar.sim;
 
-import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Link;
 import io.ashlar.env.RecordStore;
@@ -15,6 +14,7 @@ import io.ashlar.store.ScrubPlan;
 import io.ashlar.store.StoreFormat;
 import io.ashlar.store.StoreOptions;
 import io.ashlar.store.WriteBackDisk;
+import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.store.pool.DiskPool;
 import io.ashlar.store.pool.PoolOptions;
 import io.ashlar.wire.Message;
@@ -80,7 +80,11 @@ final class LiveNode {
           disk, cluster.pool, new DiskIdentity("sim", id, "default", replica), 4 << 20);
       Disk cached = WriteBackDisk.open(disk, memory, cluster.pool, timers);
       store =
-          LogStore.open(cached, cluster.pool, timers, new StoreOptions(0, ScrubPlan.NEVER).within(new Budget(), cacheBytes));
+          LogStore.open(
+              cached,
+              cluster.pool,
+              timers,
+              new StoreOptions(0, ScrubPlan.NEVER).within(new Budget(), cacheBytes));
       DiskPool engine =
           DiskPool.open(List.of(store), cluster.pool, timers, roster, PoolOptions.DEFAULT);
       host = new ReplicaHost(ports(null), engine, () -> cluster.featureLevel);

@@ -228,8 +228,7 @@ final class Liveness {
     volume.verify();
   }
 
-  void interrupt(
-      LiveCluster cluster, LiveVolume volume, Interruption interruption, int sources) {
+  void interrupt(LiveCluster cluster, LiveVolume volume, Interruption interruption, int sources) {
     switch (interruption) {
       case NOTHING -> {}
       case TARGET_RESTART -> restart(volume, cluster.node(2), LiveNode::kill);

@@ -32,7 +32,8 @@ public final class ExtentSet {
 
   public long removeFirst() {
     long first = first();
-    words.compute(first / Long.SIZE, (_, word) -> Long.bitCount(word) == 1 ? null : word & (word - 1));
+    words.compute(
+        first / Long.SIZE, (_, word) -> Long.bitCount(word) == 1 ? null : word & (word - 1));
     size--;
     return first;
   }

@@ -11,7 +11,6 @@ import io.ashlar.model.internal.BlockSpan;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
-import io.ashlar.store.internal.IoClass;
 import io.ashlar.wire.Message.Outcome;
 import io.ashlar.wire.internal.Sweep;
 import java.util.Arrays;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Makes one extent of the target equal to a source's, in the volume and all snapshots since the
@@ -40,7 +38,12 @@ final class ExtentCopy {
   interface Deferral {
     Deferral NEVER = (_, _, _, _, ifNot) -> ifNot.run();
 
-    void offer(SourceLink from, long extent, ExtentDifference difference, Runnable ifTaken, Runnable ifNot);
+    void offer(
+        SourceLink from,
+        long extent,
+        ExtentDifference difference,
+        Runnable ifTaken,
+        Runnable ifNot);
   }
 
   private final SweepContext context;
@@ -62,7 +65,13 @@ final class ExtentCopy {
   private int rounds;
   private int noSpaceRetries;
 
-  ExtentCopy(SweepContext context, SweepTransfer transfer, long extent, long base, Deferral deferral, Runnable done) {
+  ExtentCopy(
+      SweepContext context,
+      SweepTransfer transfer,
+      long extent,
+      long base,
+      Deferral deferral,
+      Runnable done) {
     this.deferral = deferral;
     this.context = context;
     this.store = context.store();

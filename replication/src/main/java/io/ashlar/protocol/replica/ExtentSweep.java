@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 
 /**
  * One pass over the volume in address order. It lists what changed on a source or on the target
- * (I14), applies holes as ranges, and runs an {@link ExtentCopy} for each extent with data. Scattered
- * blocks take a detour through a {@link SweepWindow}. Behind
- * the cursor, the live stream keeps the volume and its snapshots current. Loop thread only.
+ * (I14), applies holes as ranges, and runs an {@link ExtentCopy} for each extent with data.
+ * Scattered blocks take a detour through a {@link SweepWindow}. Behind the cursor, the live stream
+ * keeps the volume and its snapshots current. Loop thread only.
  */
 final class ExtentSweep {
   private static final int COPIES_MAX = 64;
@@ -53,18 +53,21 @@ final class ExtentSweep {
 
   /** Every extent below this is copied and verified. */
   long cursor() {
-    long next = !copying.isEmpty() ? copying.first() : !listed.isEmpty() ? listed.peek() : listedEnd;
+    long next =
+        !copying.isEmpty() ? copying.first() : !listed.isEmpty() ? listed.peek() : listedEnd;
     return Math.min(next, window.plan().firstExtent());
   }
 
   long doneBytes() {
-    long copied = Math.max(transfer.receivedBytes(), isRebuild() ? estimate.bytesOf(ownBlocks()) : 0);
+    long copied =
+        Math.max(transfer.receivedBytes(), isRebuild() ? estimate.bytesOf(ownBlocks()) : 0);
     return copied + windowSteps();
   }
 
   long leftBytes() {
     long left =
-        estimate.leftBytes(ownBlocks(), transfer.receivedBytes(), window.plan().blocksLeft(), isRebuild());
+        estimate.leftBytes(
+            ownBlocks(), transfer.receivedBytes(), window.plan().blocksLeft(), isRebuild());
     return cursor() == ChangedExtents.END ? 0 : Math.max(0, left - windowSteps());
   }
 

@@ -2,7 +2,6 @@ package io.ashlar.protocol.replica;
 
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
-import io.ashlar.model.internal.Internal;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
@@ -10,6 +9,7 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.ResyncBudget;
 import io.ashlar.store.ReplicaStore;
@@ -116,7 +116,9 @@ public final class ResyncSource {
           if (result == Result.OK) {
             session.send(
                 new Sweep.Located(
-                    locate.request(), store.bulkBudget().cachedExtents(), positions.only(locate.mask())));
+                    locate.request(),
+                    store.bulkBudget().cachedExtents(),
+                    positions.only(locate.mask())));
           } else {
             session.done(locate.request(), Outcome.FAILED, 0);
           }

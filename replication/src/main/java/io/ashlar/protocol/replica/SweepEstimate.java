@@ -45,6 +45,7 @@ final class SweepEstimate {
     }
     double weightLeft = weightListed - weightDone + weightUnlisted;
     long deferred = bytesOf(deferredBlocks);
-    return Math.max(missing, deferred + (long) ((receivedBytes + deferred) / weightDone * weightLeft));
+    return Math.max(
+        missing, deferred + (long) ((receivedBytes + deferred) / weightDone * weightLeft));
   }
 }

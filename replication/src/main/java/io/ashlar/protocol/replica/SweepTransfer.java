@@ -1,10 +1,10 @@
 package io.ashlar.protocol.replica;
 
-import io.ashlar.store.internal.IoClass;
-import io.ashlar.model.Address;
 import io.ashlar.block.BlockRun;
+import io.ashlar.model.Address;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.internal.AdaptiveWindow;
+import io.ashlar.store.internal.IoClass;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Outcome;
 import java.util.ArrayDeque;
@@ -192,23 +192,25 @@ final class SweepTransfer {
    */
   void write(long block, List<BlockRun> runs, ReplicaStore.Callback then) {
     int bytes = runs.stream().mapToInt(run -> run.payloadOffset(run.count())).sum();
-    context.store().admit(
-        block,
-        IoClass.RESYNC,
-        bytes,
-        end -> {
-          if (closed) {
-            runs.forEach(BlockRun::release);
-            end.run();
-            return;
-          }
-          apply(
-              runs.stream().map(this::replacement).toList(),
-              result -> {
+    context
+        .store()
+        .admit(
+            block,
+            IoClass.RESYNC,
+            bytes,
+            end -> {
+              if (closed) {
+                runs.forEach(BlockRun::release);
                 end.run();
-                then.done(result);
-              });
-        });
+                return;
+              }
+              apply(
+                  runs.stream().map(this::replacement).toList(),
+                  result -> {
+                    end.run();
+                    then.done(result);
+                  });
+            });
   }
 
   private Consumer<ReplicaStore.Callback> replacement(BlockRun run) {

@@ -2,7 +2,6 @@ package io.ashlar.protocol.replica;
 
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
-import io.ashlar.store.internal.BulkPlan;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Runs;
@@ -12,6 +11,7 @@ import io.ashlar.model.internal.BlockSpan;
 import io.ashlar.model.internal.DiskOrder;
 import io.ashlar.model.internal.Feature;
 import io.ashlar.store.ReplicaStore.Result;
+import io.ashlar.store.internal.BulkPlan;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.internal.Sweep;
 import java.util.ArrayList;

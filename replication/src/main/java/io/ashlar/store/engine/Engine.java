@@ -1,6 +1,5 @@
 package io.ashlar.store.engine;
 
-import java.util.Collection;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
@@ -49,6 +48,7 @@ import io.ashlar.store.scrub.Scrubber;
 import io.ashlar.store.segment.SegmentReserve;
 import io.ashlar.store.segment.Segments;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 

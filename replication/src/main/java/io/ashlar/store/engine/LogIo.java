@@ -1,6 +1,5 @@
 package io.ashlar.store.engine;
 
-import io.ashlar.store.read.JoinedReads;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
@@ -15,6 +14,7 @@ import io.ashlar.store.internal.WriteCause;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache;
+import io.ashlar.store.read.JoinedReads;
 import io.ashlar.store.read.VerifiedRead;
 import io.ashlar.store.replica.BlockLookup;
 import io.ashlar.store.replica.OpenReplica;

@@ -59,7 +59,10 @@ public final class RequestCost {
     return samples < SAMPLES_AVERAGED || meanNanos >= HIGH_NANOS;
   }
 
-  /** {@link #pages} for a plan. An unmeasured device counts as slow; the plan's reads then measure it. */
+  /**
+   * {@link #pages} for a plan. An unmeasured device counts as slow; the plan's reads then measure
+   * it.
+   */
   public int pagesForPlanning() {
     return samples < SAMPLES_MIN ? PAGES_MAX : pages();
   }

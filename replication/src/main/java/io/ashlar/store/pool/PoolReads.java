@@ -1,11 +1,11 @@
 package io.ashlar.store.pool;
 
-import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Runs;
 import io.ashlar.block.TailEntry;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.store.LogReplica;

@@ -2,9 +2,6 @@ package io.ashlar.store.pool;
 
 import static io.ashlar.model.Blocks.EXTENT_SHIFT;
 
-import io.ashlar.store.internal.BulkBudget;
-import io.ashlar.model.internal.BlockPositions;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Runs;
@@ -12,8 +9,10 @@ import io.ashlar.env.Roster;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Spread;
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.LogReplica;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Callback;
@@ -22,6 +21,7 @@ import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
 import io.ashlar.store.UnderWay;
+import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.internal.MonitoredDisk;
@@ -645,7 +645,10 @@ public final class PoolReplica implements ReplicaStore {
   @Internal
   @Override
   public BulkBudget bulkBudget() {
-    return parts.all().stream().map(LogReplica::bulkBudget).min(Comparator.comparingInt(BulkBudget::cachedExtents)).orElse(BulkBudget.NONE);
+    return parts.all().stream()
+        .map(LogReplica::bulkBudget)
+        .min(Comparator.comparingInt(BulkBudget::cachedExtents))
+        .orElse(BulkBudget.NONE);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.ashlar.store.pool;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static io.ashlar.model.Blocks.EXTENT_SHIFT;
 
-import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
@@ -13,6 +12,7 @@ import io.ashlar.store.LogReplica;
 import io.ashlar.store.ReadAgain;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ExtentVersions;
+import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.ashlar.wire.internal;
 
-import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.model.internal.ResyncMarks;

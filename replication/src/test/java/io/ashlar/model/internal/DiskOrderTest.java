@@ -54,7 +54,7 @@ final class DiskOrderTest {
     for (int requestPages : new int[] {10, 256}) {
       long[] pages = new long[64];
       for (int i = 0; i < pages.length; i++) {
-        pages[i] = 1_000 + 16 * i;
+        pages[i] = 1_000 + 16L * i;
       }
       plan.add(0, new BlockPositions(pages, requestPages));
       assertThat(plan.pays()).isEqualTo(requestPages == 256);

@@ -53,7 +53,14 @@ enum Cell {
       case COMMIT_SYNCS -> subject == Subject.ASHLAR_1; // 0.3.0 does not count syncs
       case WRITE_CPU -> subject.isVolume();
       case ZONE_READS -> subject.isVolume() && subject.replicas == 3;
-      case WIDE_READ, WIDE_WRITE, POOL_READ, POOL_WRITE, COMMIT_BYTES, COMMIT_BYTES_LZ4, AGED_REBUILD, DISCARD ->
+      case WIDE_READ,
+          WIDE_WRITE,
+          POOL_READ,
+          POOL_WRITE,
+          COMMIT_BYTES,
+          COMMIT_BYTES_LZ4,
+          AGED_REBUILD,
+          DISCARD ->
           subject.isVolume() && subject.replicas == 1;
       case AGED_SCAN, REBUILD -> subject.replicas == 1;
       case SYNC_32, DSYNC_1 -> subject != Subject.QEMU;

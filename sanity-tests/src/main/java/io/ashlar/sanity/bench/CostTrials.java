@@ -202,7 +202,8 @@ final class CostTrials {
           cluster.cli(
               testbed.tree(subject), "disk", "add", "--node", node, "--class", "device", device);
     } finally {
-      var _ = cluster.exec(node, "losetup", "--detach", device); // takes effect when the daemon ends
+      var _ =
+          cluster.exec(node, "losetup", "--detach", device); // takes effect when the daemon ends
     }
     return device;
   }
@@ -216,7 +217,8 @@ final class CostTrials {
       String file = testbed.file("aged-" + node + "-of-" + subject).toString();
       devices.add(addLoopDevice(cluster, node, file, 2 * GIB + 2 * bytes));
     }
-    Path stat = Path.of("/sys/block").resolve(Path.of(devices.getFirst()).getFileName()).resolve("stat");
+    Path stat =
+        Path.of("/sys/block").resolve(Path.of(devices.getFirst()).getFileName()).resolve("stat");
     Thread.sleep(Duration.ofSeconds(3)); // until a heartbeat has reported the free space
     return _ -> {
       CsiVolume volume =

@@ -2,7 +2,6 @@ package io.ashlar.store.gc.internal;
 
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
-import java.util.Collection;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.PayloadPool;
@@ -22,13 +21,13 @@ import io.ashlar.store.read.BlockReader;
 import io.ashlar.store.replica.BlockLookup;
 import io.ashlar.store.replica.OpenReplica;
 import io.ashlar.store.segment.Segments;
+import java.util.Collection;
 import java.util.stream.IntStream;
 
 /**
- * Rewrites scattered extents in address order once a large read has touched them, or while a
- * disk that is short of requests is idle. The moves are
- * those of {@link SegmentCleaner}: each takes effect only if the map still points at the old
- * location. One extent at a time; loop thread only.
+ * Rewrites scattered extents in address order once a large read has touched them, or while a disk
+ * that is short of requests is idle. The moves are those of {@link SegmentCleaner}: each takes
+ * effect only if the map still points at the old location. One extent at a time; loop thread only.
  */
 public final class Defragmenter {
   /** Smaller reads are no scan. */
