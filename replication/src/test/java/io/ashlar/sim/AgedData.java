@@ -126,8 +126,9 @@ final class AgedData {
     if (cluster.disk == DiskProfile.HDD) {
       expectLargeReads(cluster, cost, pages);
     } else {
-      cluster.atMost("disk reads", cost.reads, 1.1 * pages);
-      cluster.atMost("bytes read", cost.bytes, 2.0 * volume.writtenBytes);
+      long again = rereadPages(cluster);
+      cluster.atMost("disk reads", cost.reads, 1.1 * pages + again);
+      cluster.atMost("bytes read", cost.bytes, (2.0 * pages + again) * PAGE_BLOCKS * BLOCK_BYTES);
     }
   }
 
@@ -160,7 +161,13 @@ final class AgedData {
     LiveCluster cluster = liveness.cluster(4, 0);
     LiveVolume volume = cluster.volume(1);
     age(List.of(volume), pages, pages);
-    cluster.atMost("disk reads", rebuild(cluster, volume).reads, 1.1 * pages);
+    long reads = rebuild(cluster, volume).reads;
+    cluster.atMost("disk reads", reads, 1.1 * pages + rereadPages(cluster));
+  }
+
+  /** Reads in address order count as a scan, so the source's defragmenter repeats them. */
+  private static long rereadPages(LiveCluster cluster) {
+    return cluster.node(0).store.counters().defragmentedBlocks() / PAGE_BLOCKS;
   }
 
   /**
