@@ -59,7 +59,7 @@ final class ControllerOptionsTest {
     assertThat(parse("--store=kubernetes", "--namespace=storage", "--name=c-1").backend())
         .hasToString(
             "Kubernetes[namespace=storage, name=c-1, tlsSecret=Optional.empty,"
-                + " nodeServiceAccount=ashlar-node]");
+                + " nodeServiceAccount=ashlar-node, poolClaims=[]]");
     assertThatThrownBy(() -> parse("--store=kubernetes", "--namespace=", "--name=c-1"))
         .hasMessageContaining("POD_NAMESPACE");
     assertThatThrownBy(() -> parse("--store=kubernetes", "--namespace=a", "--name=C_1"))
