@@ -1,4 +1,4 @@
-package io.ashlar.store.read;
+package io.ashlar.store.internal;
 
 import static io.ashlar.store.format.Format.PAGE_BYTES;
 
@@ -6,9 +6,6 @@ import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
-import io.ashlar.store.internal.DiskScheduler;
-import io.ashlar.store.internal.ForwardingDisk;
-import io.ashlar.store.internal.IoOwner;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
