@@ -87,7 +87,7 @@ public final class ClaimAssigner {
             .filter(it -> assigned.get(it).equals(name))
             .min(
                 Comparator.comparing((NodeId it) -> !isAttached(name, it))
-                    .thenComparing(it -> !owns(name, it)))
+                    .thenComparing(it -> !nodes.claims().owns(it, name)))
             .equals(Optional.of(node));
   }
 
@@ -100,13 +100,12 @@ public final class ClaimAssigner {
             .isPresent();
   }
 
-  private boolean owns(String claim, NodeId node) {
-    return nodes.claims().of(node).filter(it -> it.claim().name().equals(claim)).isPresent();
-  }
-
   private Optional<NodeId> choose(Claim claim, Map<NodeId, String> assigned) {
     List<NodeId> owners =
-        nodes.all().stream().map(NodeStatus::id).filter(it -> owns(claim.name(), it)).toList();
+        nodes.all().stream()
+            .map(NodeStatus::id)
+            .filter(it -> nodes.claims().owns(it, claim.name()))
+            .toList();
     List<NodeId> running = owners.stream().filter(nodes::isReachable).toList();
     Optional<NodeId> namesake =
         (running.isEmpty() ? owners : running)

@@ -77,6 +77,11 @@ public final class ClaimedPools {
     return portable(member.node()).filter(it -> it.disk.pool().equals(member.pool())).isPresent();
   }
 
+  /** Whether the node's record places one of its disks in the claim. */
+  public boolean owns(NodeId node, String claim) {
+    return of(node).filter(it -> it.claim.name().equals(claim)).isPresent();
+  }
+
   public boolean isAssigned(Claim claim, NodeId node) {
     return claim.name().equals(assignments().get(node));
   }

@@ -51,15 +51,16 @@ record PoolClaimFindings(NodeDirectory nodes) {
     if (!nodes.isReachable(node.get())) {
       return Optional.of(stranded(claim, node.get()));
     }
-    return owns(claim, node.get()) ? Optional.empty() : Optional.of(unused(claim, node.get()));
-  }
-
-  private boolean owns(Claim claim, NodeId node) {
-    return claims().of(node).filter(it -> it.claim().name().equals(claim.name())).isPresent();
+    return claims().owns(node.get(), claim.name())
+        ? Optional.empty()
+        : Optional.of(unused(claim, node.get()));
   }
 
   private List<NodeId> owners(Claim claim) {
-    return nodes.all().stream().map(NodeStatus::id).filter(it -> owns(claim, it)).toList();
+    return nodes.all().stream()
+        .map(NodeStatus::id)
+        .filter(it -> claims().owns(it, claim.name()))
+        .toList();
   }
 
   private Finding unassigned(Claim claim) {
