@@ -37,7 +37,7 @@ final class CloudDisksTest extends KubernetesScenario {
       // With no other candidate, the disk waits for the machine that returns under the same name.
       kube.kubectl("label", "node", first.get(1), "ashlar.io/computeonly=true");
       replace(spare, spare);
-      assertThat(incarnations()).as("no replica was built anew").isEqualTo(incarnations);
+      assertThat(incarnations()).as("no replica was rebuilt").isEqualTo(incarnations);
 
       growAndScaleDown(cloud);
       single.delete();
