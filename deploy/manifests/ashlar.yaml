@@ -2126,6 +2126,7 @@ spec:
             - {name: ASHLAR_MAP_CACHE, value: auto}
             - {name: ASHLAR_FRONT_END, value: auto}
             - {name: ASHLAR_BALANCE_RATE, value: "64M"}
+            - {name: ASHLAR_BACKUP_SCRATCH, value: "16G"}
             - {name: ASHLAR_DATA_LOOPS, value: "auto"}
             - {name: ASHLAR_FAIR_SCHEDULING, value: "true"}
             - {name: ASHLAR_BUSY_POLLING, value: "true"}

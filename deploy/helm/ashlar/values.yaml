@@ -113,6 +113,8 @@ node:
   resyncRate: "0"
   # Bytes a second at which shards move to a node's emptier disks, unless a disk is about to fill; "0" turns balancing off.
   balanceRate: 64M
+  # The most space in stateDir that backups use to read scattered blocks in disk order; "0" turns that off.
+  backupScratch: 16G
   # Marks the loop devices of an installation; $(NODE_NAME) may be part of it. Nodes that share a kernel need different ones.
   tag: ashlar
   # Kernel interface of new volume devices: auto, ublk, nbd or fuse. See docs/reference/kernels.md.

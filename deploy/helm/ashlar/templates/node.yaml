@@ -90,6 +90,7 @@ spec:
             - {name: ASHLAR_MAP_CACHE, value: {{ .Values.node.mapCache | default "auto" }}}
             - {name: ASHLAR_FRONT_END, value: {{ .Values.node.frontEnd | default "auto" }}}
             - {name: ASHLAR_BALANCE_RATE, value: {{ hasKey .Values.node "balanceRate" | ternary .Values.node.balanceRate "64M" | quote }}}
+            - {name: ASHLAR_BACKUP_SCRATCH, value: {{ hasKey .Values.node "backupScratch" | ternary .Values.node.backupScratch "16G" | quote }}}
             - {name: ASHLAR_DATA_LOOPS, value: {{ .Values.node.dataLoops | default "auto" | quote }}}
             - {name: ASHLAR_FAIR_SCHEDULING, value: {{ ne (toString .Values.node.fairScheduling) "false" | quote }}}
             - {name: ASHLAR_BUSY_POLLING, value: {{ ne (toString .Values.node.busyPolling) "false" | quote }}}

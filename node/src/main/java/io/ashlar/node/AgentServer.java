@@ -1,5 +1,6 @@
 package io.ashlar.node;
 
+import io.ashlar.backup.internal.ScratchSpace;
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.node.admin.DisksService;
@@ -64,6 +65,8 @@ final class AgentServer implements AutoCloseable {
                         node.config.tag(),
                         node.config.stateDir().resolve("open"),
                         node.config.deviceDir().resolve(".open")))
+                .sortingIn(
+                    ScratchSpace.in(node.config.stateDir(), node.config.backupScratchBytes()))
                 .following(node.level::current),
             node.dependencies);
     this.service =

@@ -34,6 +34,7 @@ import java.util.Optional;
  * @param frontEnd for new devices; empty selects it automatically
  * @param storageNetwork replaces the host of {@code replicationListen}
  * @param poolClaims where holder pods announce pool claims, if the node takes any
+ * @param backupScratchBytes of {@code stateDir}, in which backups may sort blocks
  */
 public record NodeConfig(
     NodeId node,
@@ -61,9 +62,10 @@ public record NodeConfig(
     Optional<FrontEndKind> frontEnd,
     Scheduling scheduling,
     Optional<NetworkSelector> storageNetwork,
-    Optional<Path> poolClaims) {
+    Optional<Path> poolClaims,
+    long backupScratchBytes) {
 
-  /** Without pool claims. */
+  /** Without pool claims and scratch space. */
   public NodeConfig(
       NodeId node,
       Path stateDir,
@@ -116,7 +118,8 @@ public record NodeConfig(
         frontEnd,
         scheduling,
         storageNetwork,
-        Optional.empty());
+        Optional.empty(),
+        0);
   }
 
   /** Without a storage network. */

@@ -121,6 +121,15 @@ final class NodeOptions {
   private String balanceRate;
 
   @Option(
+      names = "--backup-scratch",
+      paramLabel = "SIZE",
+      defaultValue = "${env:ASHLAR_BACKUP_SCRATCH:-16G}",
+      description =
+          "The most space in the state directory that backups use to read scattered blocks in disk"
+              + " order; 0 turns that off. Default: ASHLAR_BACKUP_SCRATCH, or 16G.")
+  private String backupScratch;
+
+  @Option(
       names = "--discard",
       paramLabel = "devices|all|none",
       defaultValue = "${env:ASHLAR_DISCARD:-devices}",
@@ -365,7 +374,8 @@ final class NodeOptions {
             busyPolling),
         NetworkSelector.parse(storageNetwork),
         Optional.ofNullable(poolClaims)
-            .filter(_ -> !ComputeOnlyNodes.names(computeOnlyNodes, new NodeId(nodeId))));
+            .filter(_ -> !ComputeOnlyNodes.names(computeOnlyNodes, new NodeId(nodeId))),
+        ByteSizes.parse(backupScratch));
   }
 
   private Timing timing() {

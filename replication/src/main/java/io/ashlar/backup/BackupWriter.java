@@ -1,7 +1,10 @@
 package io.ashlar.backup;
 
 import io.ashlar.backup.SnapshotSource.Section;
+import io.ashlar.backup.internal.BulkSource;
+import io.ashlar.backup.internal.ScratchSpace;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.Internal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -14,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -29,12 +33,17 @@ public final class BackupWriter {
   /** Four times what a full section needs. Bounds the requests of a restore. */
   private static final int SECTION_PACKS_MAX = 1024;
 
+  /** Of the indexes that are kept between planning a section and uploading it. */
+  private static final int HELD_ENTRIES_MAX = 8192;
+
   private final Repository repository;
   private final VolumeObjects objects;
   private final Manifest draft;
   private final SnapshotSource source;
   private final Meter meter;
   private final AtomicLong storedBytes = new AtomicLong();
+  private Optional<PackReader.Bulk> bulk = Optional.empty();
+  private int heldEntries;
 
   private record Parent(Manifest manifest, RootIndex root, CheckRecord checks) {}
 
@@ -47,6 +56,13 @@ public final class BackupWriter {
     this.draft = draft;
     this.source = source;
     this.meter = meter;
+  }
+
+  /** Lets it read scattered blocks in disk order. The packs stay the same. */
+  @Internal
+  public BackupWriter inDiskOrder(BulkSource sameSnapshot, ScratchSpace scratch) {
+    bulk = Optional.of(new PackReader.Bulk(sameSnapshot, scratch));
+    return this;
   }
 
   /**
@@ -125,23 +141,25 @@ public final class BackupWriter {
   private Manifest.Content writeTree(Optional<Parent> parent) {
     ChangeList changes = new ChangeList(source, parent.map(it -> snapshot(it.manifest())));
     SortedMap<Integer, String> sections = new TreeMap<>();
-    try (PackPipeline pipeline = new PackPipeline()) {
+    // The pipeline closes first, since its threads use the reader's file.
+    try (PackReader reader = new PackReader(source, bulk);
+        PackPipeline pipeline = new PackPipeline()) {
       Set<Integer> damaged = new TreeSet<>();
       parent.ifPresent(it -> inherit(pipeline, it, sections, damaged));
       damaged.forEach(section -> meter.expect(live(section).blocks().cardinality()));
-      changes.forEach(damaged, changed -> meter.expect(changed.blocks().cardinality()));
-      for (int section : damaged) {
-        sections.put(
-            section, writeIndex(objects.section(section), rewrite(pipeline, live(section))));
-      }
-      changes.forEach(
-          damaged,
-          changed -> {
-            SectionIndex index =
-                writeSection(
-                    pipeline, changed, Optional.ofNullable(sections.get(changed.number())));
-            sections.put(changed.number(), writeIndex(objects.section(changed.number()), index));
-          });
+      changes.except(damaged).forEach(it -> meter.expect(it.blocks().cardinality()));
+      Consumer<SectionUpload> write =
+          upload ->
+              sections.put(
+                  upload.section(),
+                  writeIndex(objects.section(upload.section()), upload(upload, reader, pipeline)));
+      reader.forEach(damaged.stream().map(it -> rewrite(live(it))).iterator(), write);
+      reader.forEach(
+          changes
+              .except(damaged)
+              .map(it -> planUpload(it, Optional.ofNullable(sections.get(it.number()))))
+              .iterator(),
+          write);
     }
     repository.written(
         draft,
@@ -194,27 +212,44 @@ public final class BackupWriter {
     return objects.write(folder, draft.id(), json);
   }
 
-  private SectionIndex writeSection(
-      PackPipeline pipeline, Section changed, Optional<String> inherited) {
+  private SectionUpload planUpload(Section changed, Optional<String> inherited) {
     if (inherited.isEmpty()) {
-      return rewrite(pipeline, changed);
+      return rewrite(changed);
     }
-    Optional<SectionIndex> old =
-        unlessDamaged(
-            () ->
-                objects.tryRead(
-                    objects.section(changed.number()), inherited.get(), SectionIndex.class));
+    Supplier<Optional<SectionIndex>> read =
+        () ->
+            unlessDamaged(
+                () ->
+                    objects.tryRead(
+                        objects.section(changed.number()), inherited.get(), SectionIndex.class));
+    Optional<SectionIndex> old = read.get();
     if (old.isPresent() && mayExtend(old.get(), changed, old.get().liveBlocks())) {
-      return extend(pipeline, old.get(), changed, old.get().liveBlocks());
+      return extend(held(old.get(), read), changed, old.get().liveBlocks());
     }
     // The section may only have grown, so count again.
     Section live = live(changed.number());
     int liveBlocks = live.blocks().cardinality();
     if (old.isPresent() && mayExtend(old.get(), changed, liveBlocks)) {
-      return extend(pipeline, old.get(), changed, liveBlocks);
+      return extend(held(old.get(), read), changed, liveBlocks);
     }
     meter.expect(liveBlocks - changed.blocks().cardinality());
-    return rewrite(pipeline, live);
+    return rewrite(live);
+  }
+
+  /** The reader may look thousands of sections ahead, so most indexes are then read again. */
+  private Supplier<SectionIndex> held(SectionIndex index, Supplier<Optional<SectionIndex>> again) {
+    if (heldEntries >= HELD_ENTRIES_MAX) {
+      return () ->
+          again
+              .get()
+              .orElseThrow(
+                  () -> BackupException.retryable("an index of the previous backup was damaged"));
+    }
+    heldEntries += index.packs().size();
+    return () -> {
+      heldEntries -= index.packs().size();
+      return index;
+    };
   }
 
   private Section live(int section) {
@@ -231,32 +266,36 @@ public final class BackupWriter {
         && old.packedBlocks() + changed.blocks().cardinality() < factor * liveBlocks;
   }
 
-  private SectionIndex rewrite(PackPipeline pipeline, Section live) {
+  private SectionUpload rewrite(Section live) {
     return extend(
-        pipeline, new SectionIndex(draft.id(), 0, List.of()), live, live.blocks().cardinality());
+        () -> new SectionIndex(draft.id(), 0, List.of()), live, live.blocks().cardinality());
   }
 
-  private SectionIndex extend(
-      PackPipeline pipeline, SectionIndex old, Section section, int liveBlocks) {
+  private static SectionUpload extend(Supplier<SectionIndex> old, Section added, int liveBlocks) {
+    return new SectionUpload(
+        added.number(), old, liveBlocks, BlockRanges.split(added, Pack.BLOCKS_MAX));
+  }
+
+  private SectionIndex upload(SectionUpload upload, PackReader reader, PackPipeline pipeline) {
+    SectionIndex old = upload.old().get();
     Map<String, ObjectStore.Listed> stored =
-        objects.listing(objects.section(section.number()) + draft.id());
+        objects.listing(objects.section(upload.section()) + draft.id());
     List<SectionIndex.Entry> packs = new ArrayList<>(old.packs());
-    int block = section.blocks().nextSetBit(0);
-    while (block >= 0) {
-      Section part = new Section(section.number(), new BitSet());
-      for (int count = 0; count < Pack.BLOCKS_MAX && block >= 0; count++) {
-        part.blocks().set(block);
-        block = section.blocks().nextSetBit(block + 1);
-      }
-      pipeline.submit(buffers -> upload(part, stored, buffers), packs::add);
+    for (BlockRanges pack : upload.packs()) {
+      Consumer<PackPipeline.Buffers> read = reader.open(pack, pipeline);
+      pipeline.submit(buffers -> uploadPack(pack.expand(), read, stored, buffers), packs::add);
     }
     pipeline.drain();
-    return new SectionIndex(old.base(), liveBlocks, packs);
+    return new SectionIndex(old.base(), upload.liveBlocks(), packs);
   }
 
-  private SectionIndex.Entry upload(
-      Section part, Map<String, ObjectStore.Listed> stored, PackPipeline.Buffers buffers) {
-    source.read(part, buffers.raw().clear());
+  private SectionIndex.Entry uploadPack(
+      Section part,
+      Consumer<PackPipeline.Buffers> read,
+      Map<String, ObjectStore.Listed> stored,
+      PackPipeline.Buffers buffers) {
+    buffers.raw().clear();
+    read.accept(buffers);
     int rawBytes = buffers.raw().flip().remaining();
     buffers.compress();
     String name = objects.seal(objects.section(part.number()), draft.id(), buffers.stored());

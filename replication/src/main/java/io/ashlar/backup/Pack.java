@@ -50,19 +50,32 @@ public final class Pack {
 
   /** Borrows the run, which may be addressed within a snapshot. */
   public static void append(ByteBuffer out, BlockRun run) {
-    require(run.count() <= RUN_BLOCKS_MAX, "a run of %s blocks", run.count());
-    long first = Address.block(run.firstBlock());
-    out.putLong(first).put((byte) run.count());
+    appendAsOne(out, List.of(run));
+  }
+
+  /** The pieces are adjacent. */
+  static void appendAsOne(ByteBuffer out, List<BlockRun> pieces) {
+    long first = Address.block(pieces.getFirst().firstBlock());
+    long count = pieces.getLast().endBlock() - pieces.getFirst().firstBlock();
+    require(count <= RUN_BLOCKS_MAX, "a run of %s blocks", count);
+    out.putLong(first).put((byte) count);
+    pieces.forEach(run -> appendEntries(out, run));
+    for (BlockRun run : pieces) {
+      if (run.payload() != null) {
+        out.put(run.payload().view());
+      }
+    }
+  }
+
+  private static void appendEntries(ByteBuffer out, BlockRun run) {
     for (int i = 0; i < run.count(); i++) {
       switch (run.kinds()[i]) {
         case TOMBSTONE, UNMAPPED -> out.put(ZEROS);
         case DATA -> appendEntry(out, run.seal(i), run.versions()[i]);
         case CORRUPT ->
-            throw BackupException.permanent("block %d is corrupt on this replica", first + i);
+            throw BackupException.permanent(
+                "block %d is corrupt on this replica", Address.block(run.firstBlock()) + i);
       }
-    }
-    if (run.payload() != null) {
-      out.put(run.payload().view());
     }
   }
 
@@ -101,6 +114,11 @@ public final class Pack {
     } catch (BufferUnderflowException | IllegalArgumentException | IllegalStateException invalid) {
       throw BackupException.damaged("a pack is corrupt at byte %d: %s", in.position(), invalid);
     }
+  }
+
+  /** Of bytes that this process has appended, in any order. */
+  static BlockRun nextRun(ByteBuffer in) {
+    return parseRun(in, 0, Long.MAX_VALUE);
   }
 
   private static BlockRun parseRun(ByteBuffer in, long fromBlock, long endBlock) {

@@ -4,6 +4,7 @@ import static io.ashlar.model.Blocks.BLOCK_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.backup.SnapshotSource.Section;
+import io.ashlar.backup.internal.BulkSource;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Payload;
@@ -13,11 +14,15 @@ import io.ashlar.model.Compression;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.BlockPositions;
+import io.ashlar.model.internal.DiskOrder;
 import io.ashlar.seal.BlockCipher;
 import io.ashlar.seal.DataKey;
 import io.ashlar.seal.SealedBlocks;
 import io.ashlar.seal.Sealer;
 import io.ashlar.seal.VolumeKey;
+import io.ashlar.store.internal.BulkBudget;
+import io.ashlar.store.internal.NodeBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,6 +34,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** A volume in memory. A block's content follows from its version, and begins with it. */
@@ -39,6 +47,10 @@ final class ModelVolume implements VolumeSink {
   final TreeMap<Long, Long> versions = new TreeMap<>();
   private final List<Map<Long, Long>> snapshots = new ArrayList<>();
   long sizeBytes = 4L << 30;
+
+  /** A replica ends its runs only with their extents, of 64 blocks. */
+  int runBlocksMax = 8;
+
   private final Compression compression;
   private final boolean encrypted;
   private long lastVersion = Version.of(1, 0);
@@ -101,6 +113,11 @@ final class ModelVolume implements VolumeSink {
         .write(Optional.ofNullable(parentOrNull));
   }
 
+  /** The snapshot of a draft, on a disk that has its blocks in the order of their versions. */
+  Source source(Manifest draft) {
+    return new Source(at(draft));
+  }
+
   void assertRestores(Repository repository, Manifest backup) {
     ModelVolume restored = new ModelVolume();
     new BackupReader(repository, backup, new Meter(0))
@@ -124,7 +141,15 @@ final class ModelVolume implements VolumeSink {
   @Override
   public void flush() {}
 
-  private final class Source implements SnapshotSource {
+  final class Source implements SnapshotSource, BulkSource {
+    /** Blocks with data that {@link #read} has read. */
+    final AtomicLong readByAddress = new AtomicLong();
+
+    /** What {@link #readTogether} takes if it joins only adjacent blocks. */
+    final AtomicLong requests = new AtomicLong();
+
+    BulkBudget budget = new BulkBudget(Integer.MAX_VALUE, NodeBudget.NONE);
+    LongPredicate isCorruptAtFirst = _ -> false;
     private final Map<Long, Long> held;
 
     Source(Map<Long, Long> held) {
@@ -152,20 +177,56 @@ final class ModelVolume implements VolumeSink {
     }
 
     @Override
+    public BulkBudget budget() {
+      return budget;
+    }
+
+    @Override
+    public List<BlockPositions> positions(List<Long> extents) {
+      return extents.stream()
+          .map(
+              extent ->
+                  LongStream.range(64 * extent, 64 * extent + 64)
+                      .map(block -> held.getOrDefault(block, BlockPositions.NONE))
+                      .toArray())
+          .map(pages -> new BlockPositions(pages, 30))
+          .toList();
+    }
+
+    @Override
+    public void readTogether(List<DiskOrder.Run> runs, ByteBuffer pack) {
+      long next = 0;
+      for (DiskOrder.Run run : runs) {
+        requests.addAndGet(held.get(run.firstBlock()) == next ? 0 : 1);
+        next = held.get(run.firstBlock()) + run.count();
+        if (!isCorruptAtFirst.test(run.firstBlock())) {
+          append(Section.covering(run.firstBlock(), run.count()).getFirst(), pack);
+        }
+      }
+    }
+
+    @Override
     public void read(Section section, ByteBuffer pack) {
+      readByAddress.addAndGet(
+          section.blocks().stream()
+              .filter(it -> held.containsKey(section.firstBlock() + it))
+              .count());
+      append(section, pack);
+    }
+
+    private void append(Section section, ByteBuffer pack) {
       PayloadPool pool = bytes -> Payload.unpooled(ByteBuffer.allocate(bytes));
-      Sealer sealer =
-          new Sealer(
-              compression,
-              pool,
-              encrypted ? new BlockCipher(VolumeKey.of(KEY, new VolumeId(ID)), 1) : null);
+      BlockCipher cipher =
+          encrypted ? new BlockCipher(VolumeKey.of(KEY, new VolumeId(ID)), 1) : null;
       Deque<BlockRun> runs = new ArrayDeque<>();
       section.blocks().stream()
           .forEach(
               offset -> {
+                // A used sealer may skip compression, but a stored block always has the same bytes.
+                Sealer sealer = new Sealer(compression, pool, cipher);
                 BlockRun run = read(section.firstBlock() + offset, sealer);
                 boolean joins =
-                    offset % 8 != 0
+                    offset % runBlocksMax != 0
                         && !runs.isEmpty()
                         && runs.getLast().endBlock() == run.firstBlock();
                 runs.add(joins ? Runs.join(runs.removeLast(), run, pool) : run);

@@ -12,6 +12,7 @@ import io.ashlar.backup.ObjectStore;
 import io.ashlar.backup.Pruner;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.internal.BlockSource;
+import io.ashlar.backup.internal.ScratchSpace;
 import io.ashlar.control.v1.BackupJob;
 import io.ashlar.control.v1.FileSystemJob;
 import io.ashlar.control.v1.GetDataKeyRequest;
@@ -31,6 +32,7 @@ import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.Feature;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.attach.AttachmentKeys;
 import io.ashlar.node.attach.Coordinators;
@@ -68,6 +70,7 @@ public final class DataMover {
   private final KeySources keys;
   private final FileSystemChecker checker;
   private Optional<PointDevices> devices = Optional.empty();
+  private Optional<ScratchSpace> scratch = Optional.empty();
   private IntSupplier featureLevel = () -> FeatureLevel.FIRST;
   private final Map<String, VolumeWriter> imports = new ConcurrentHashMap<>();
 
@@ -125,6 +128,13 @@ public final class DataMover {
     return this;
   }
 
+  /** Lets backups read in disk order. Call before the first job. */
+  @Internal
+  public DataMover sortingIn(ScratchSpace space) {
+    scratch = Optional.of(space);
+    return this;
+  }
+
   PointDevices devices() {
     return devices.orElseThrow(() -> BackupException.permanent("this data mover has no devices"));
   }
@@ -158,7 +168,7 @@ public final class DataMover {
       Repository repository =
           TargetStores.repository(store, job.getTarget()).atLevel(featureLevel.getAsInt());
       if (job.hasBackup()) {
-        Manifest made = backUp(repository, job.getBackup(), meter);
+        Manifest made = backUp(repository, job.getBackup(), meter, work::progress);
         return Outcome.done(Optional.of(made), findDamaged(repository, made.volume().id(), meter));
       } else if (job.hasRestore()) {
         restore(repository, job.getRestore(), meter);
@@ -233,13 +243,14 @@ public final class DataMover {
     }
   }
 
-  private Manifest backUp(Repository repository, BackupJob job, Meter meter) {
+  private Manifest backUp(Repository repository, BackupJob job, Meter meter, Runnable progress) {
     Manifest draft = Manifest.parse(job.getDraft());
-    return new BackupWriter(
-            repository,
-            draft,
-            snapshot(draft.volume().id(), draft.snapshot().number(), draft.snapshot().version()),
-            meter)
+    ReplicaSnapshot source =
+        snapshot(draft.volume().id(), draft.snapshot().number(), draft.snapshot().version());
+    BackupWriter writer = new BackupWriter(repository, draft, source, meter);
+    return scratch
+        .map(space -> writer.inDiskOrder(source.inBulk(progress), space))
+        .orElse(writer)
         .write(Optional.of(job.getParent()).filter(it -> !it.isEmpty()).map(Manifest::parse));
   }
 

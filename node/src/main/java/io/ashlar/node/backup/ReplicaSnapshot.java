@@ -7,6 +7,7 @@ import io.ashlar.backup.BackupException;
 import io.ashlar.backup.Pack;
 import io.ashlar.backup.SnapshotSource;
 import io.ashlar.backup.SnapshotSource.Section;
+import io.ashlar.backup.internal.BulkSource;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.control.v1.ReadImageReply;
@@ -15,11 +16,14 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.DiskOrder;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.SnapshotBlocks;
 import io.ashlar.runtime.SnapshotBlocks.Range;
 import io.ashlar.store.ReplicaStore;
+import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.IoOwner;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -27,10 +31,13 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A snapshot on this node's replica, for threads that may block. The loop only looks blocks up and
@@ -156,6 +163,57 @@ final class ReplicaSnapshot implements SnapshotSource {
     }
   }
 
+  /**
+   * @param progress runs after each step, since a window uploads nothing until it is read
+   */
+  BulkSource inBulk(Runnable progress) {
+    return new BulkSource() {
+      @Override
+      public BulkBudget budget() {
+        return query(
+            Optional.empty(), (store, done) -> done.accept(Optional.of(store.bulkBudget())));
+      }
+
+      @Override
+      public List<BlockPositions> positions(List<Long> extents) {
+        progress.run();
+        return query(Optional.empty(), (store, done) -> locate(store, extents, done));
+      }
+
+      @Override
+      public void readTogether(List<DiskOrder.Run> runs, ByteBuffer pack) {
+        progress.run();
+        var _ =
+            read(
+                runs.stream().map(it -> new Range(it.firstBlock(), it.count())).toList(),
+                IoOwner.BULK_COPY,
+                found -> {
+                  found.stream()
+                      .filter(run -> !run.has(BlockKind.CORRUPT))
+                      .forEach(run -> Pack.append(pack, run));
+                  return true;
+                });
+      }
+    };
+  }
+
+  /** An extent that cannot be located has no positions, and is then read by address. */
+  private void locate(
+      ReplicaStore store, List<Long> extents, Consumer<Optional<List<BlockPositions>>> done) {
+    SortedMap<Integer, BlockPositions> found = new TreeMap<>();
+    for (int i = 0; i < extents.size(); i++) {
+      int index = i;
+      store.positions(
+          Address.of(snapshot.number(), extents.get(i) * EXTENT_BLOCKS),
+          (result, positions) -> {
+            found.put(index, result == ReplicaStore.Result.OK ? positions : BlockPositions.none());
+            if (found.size() == extents.size()) {
+              done.accept(Optional.of(List.copyOf(found.values())));
+            }
+          });
+    }
+  }
+
   /** The next few extents that may hold data. */
   ReadImageReply readImage(long fromBlock) {
     List<Range> ranges = query(Optional.empty(), (store, done) -> extents(store, fromBlock, done));
@@ -214,23 +272,42 @@ final class ReplicaSnapshot implements SnapshotSource {
 
   /** False, with nothing appended, if a block is corrupt; the last attempt fails instead. */
   private boolean tryCopy(List<Range> ranges, ByteBuffer pack, boolean last) {
-    List<CompletableFuture<BlockRun>> reads = ranges.stream().map(this::startRead).toList();
+    return read(
+        ranges,
+        IoOwner.COPY,
+        runs -> {
+          if (!last && runs.stream().anyMatch(run -> run.has(BlockKind.CORRUPT))) {
+            return false;
+          }
+          runs.forEach(run -> Pack.append(pack, run));
+          return true;
+        });
+  }
+
+  /** Starts all reads in one task of the loop, and lends their results. */
+  private boolean read(List<Range> ranges, IoOwner owner, Predicate<List<BlockRun>> use) {
+    List<CompletableFuture<BlockRun>> reads =
+        ranges.stream().map(_ -> new CompletableFuture<BlockRun>()).toList();
+    loop.execute(
+        () -> {
+          for (int i = 0; i < ranges.size(); i++) {
+            startRead(ranges.get(i), owner, reads.get(i));
+          }
+        });
     try {
-      List<BlockRun> runs = reads.stream().map(BackupException::await).toList();
-      if (!last && runs.stream().anyMatch(run -> run.has(BlockKind.CORRUPT))) {
-        return false;
-      }
-      runs.forEach(run -> Pack.append(pack, run));
-      return true;
+      return use.test(reads.stream().map(BackupException::await).toList());
     } finally {
-      for (CompletableFuture<BlockRun> read : reads) {
-        var _ = read.thenAcceptAsync(BlockRun::release, loop);
-      }
+      loop.execute(
+          () -> {
+            for (CompletableFuture<BlockRun> read : reads) {
+              var _ = read.thenAccept(BlockRun::release); // all complete on the loop
+            }
+          });
     }
   }
 
-  private CompletableFuture<BlockRun> startRead(Range range) {
-    CompletableFuture<BlockRun> read = new CompletableFuture<>();
+  /** On the loop. */
+  private void startRead(Range range, IoOwner owner, CompletableFuture<BlockRun> read) {
     ReplicaStore.ReadCallback done =
         (result, run) -> {
           if (result == ReplicaStore.Result.OK && store(Optional.empty()).isPresent()) {
@@ -240,17 +317,11 @@ final class ReplicaSnapshot implements SnapshotSource {
             read.completeExceptionally(unavailable());
           }
         };
-    loop.execute(
-        () ->
-            store(Optional.empty())
-                .ifPresentOrElse(
-                    store ->
-                        store.read(
-                            Address.of(snapshot.number(), range.first()),
-                            (int) range.count(),
-                            IoOwner.COPY,
-                            done),
-                    () -> read.completeExceptionally(unavailable())));
-    return read;
+    store(Optional.empty())
+        .ifPresentOrElse(
+            store ->
+                store.read(
+                    Address.of(snapshot.number(), range.first()), (int) range.count(), owner, done),
+            () -> read.completeExceptionally(unavailable()));
   }
 }

@@ -36,7 +36,11 @@ public final class ScratchFile implements AutoCloseable {
   }
 
   public ByteBuffer read(long offset, int bytes) {
-    ByteBuffer content = ByteBuffer.allocate(bytes);
+    return read(offset, ByteBuffer.allocate(bytes));
+  }
+
+  /** Fills the buffer from position 0 to its limit, and returns it flipped. */
+  public ByteBuffer read(long offset, ByteBuffer content) {
     try {
       while (content.hasRemaining()) {
         if (file.read(content, offset + content.position()) < 0) {

@@ -93,7 +93,12 @@ public final class DiskOrder {
 
   /** Whether disk order saves a third of the disk's time. If not, it only scatters the copy. */
   public boolean pays() {
-    long inOrder = regions.values().stream().mapToLong(Region::costInOrder).sum();
+    return pays(0);
+  }
+
+  /** The same, if disk order also costs as much as transferring these pages. */
+  public boolean pays(long extraPages) {
+    long inOrder = extraPages + regions.values().stream().mapToLong(Region::costInOrder).sum();
     return 3 * inOrder <= 2 * regions.values().stream().mapToLong(Region::costOneByOne).sum();
   }
 

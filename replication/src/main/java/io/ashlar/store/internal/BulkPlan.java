@@ -12,7 +12,7 @@ import java.util.List;
  * again. That visit copies whatever is still missing, so a plan may skip any block.
  *
  * <p>The window is as large as the map cache. Beyond that, every block would cost an index read
- * where it is read, and another where it is written. Loop thread only.
+ * where it is read, and another where it is written. Belongs to one thread.
  */
 public final class BulkPlan {
   /** Heap is borrowed in steps of this size. */
@@ -71,8 +71,13 @@ public final class BulkPlan {
   }
 
   public void endCollecting() {
+    endCollecting(0);
+  }
+
+  /** For a reader to which disk order also costs as much as transferring these pages. */
+  public void endCollecting(long extraPages) {
     collecting = false;
-    if (order.isEmpty() || !order.pays()) {
+    if (order.isEmpty() || !order.pays(extraPages)) {
       dropBlocks();
     }
   }
