@@ -58,7 +58,10 @@ final class ClonedStore implements ReplicaStore {
   interface Sources {
     SourceState state(CloneSource source);
 
-    /** Only while it is HERE. */
+    /** Like HERE, but for the next link only: a read checks each link that it follows. */
+    boolean mayRead(CloneSource source);
+
+    /** Only while it may be read. */
     ReplicaStore store(CloneSource source);
 
     /** A read of this clone gets no response, so its coordinator has to reconnect. */
@@ -179,7 +182,7 @@ final class ClonedStore implements ReplicaStore {
 
   /** The run is shorter if the source ends within it. May complete inside the call. */
   private void lookAtSource(Look look, long block, int count, ReadCallback done) {
-    if (filled() || sourceState() != SourceState.HERE) {
+    if (filled() || !sources.mayRead(source())) {
       done.done(Result.GONE, null);
       return;
     }
@@ -195,7 +198,7 @@ final class ClonedStore implements ReplicaStore {
         Address.of(source.snapshot().number(), block),
         (int) Math.min(count, left),
         (result, run) -> {
-          if (result == Result.OK && sources.state(source) != SourceState.HERE) {
+          if (result == Result.OK && !sources.mayRead(source)) {
             run.release(); // a resync of the source may have changed it under the read
             done.done(Result.GONE, null);
           } else {

@@ -158,15 +158,25 @@ final class PoolClones implements ClonedStore.Sources {
 
   @Override
   public SourceState state(CloneSource source) {
+    SourceState below =
+        store(source) instanceof ClonedStore clone ? clone.sourceState() : SourceState.HERE;
+    return state(source, below);
+  }
+
+  @Override
+  public boolean mayRead(CloneSource source) {
+    return state(source, SourceState.HERE) == SourceState.HERE;
+  }
+
+  private SourceState state(CloneSource source, SourceState below) {
     ReplicaMachine machine = machines.get(source.volume());
     if (machine == null) {
       return SourceState.GONE;
     }
-    ReplicaStore store = store(source);
-    SourceState below = store instanceof ClonedStore clone ? clone.sourceState() : SourceState.HERE;
     if (!machine.ready() || below == SourceState.STARTING) {
       return SourceState.STARTING;
     }
+    ReplicaStore store = store(source);
     ReplicaStore own = store instanceof ClonedStore clone ? clone.own() : store;
     if (below != SourceState.HERE || !own.isComplete() || mayDiffer(machine.meta(), own, source)) {
       return SourceState.INCOMPLETE;

@@ -95,9 +95,10 @@ final class ShardRouter {
   List<DiskRange> split(long first, long end) {
     long snapshot = first - Address.block(first);
     if (snapshot != 0) {
-      return split(first - snapshot, end - snapshot).stream()
-          .map(stretch -> stretch.shifted(snapshot))
-          .toList();
+      List<DiskRange> ranges = split(first - snapshot, end - snapshot);
+      return ranges.size() == 1 // every read of a linked clone
+          ? List.of(ranges.getFirst().shifted(snapshot))
+          : ranges.stream().map(range -> range.shifted(snapshot)).toList();
     }
     int shard = spread.shardOf(first);
     if (end <= spread.endBlock(shard)) {

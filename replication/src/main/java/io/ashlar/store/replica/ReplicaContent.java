@@ -239,14 +239,13 @@ public final class ReplicaContent {
   BlockLookup lookUpSnapshot(int snapshot, long firstBlock, int count) {
     BlockLookup.Builder found = new BlockLookup.Builder(Address.of(snapshot, firstBlock), count);
     long highest = snapshots.get(snapshot).snapshot.version();
-    for (VolumeMap each : snapshots.from(snapshot)) {
+    List<VolumeMap> kept = snapshots.from(snapshot);
+    for (VolumeMap each : kept) {
       lookUpIn(each, highest, firstBlock, count, found);
     }
     lookUpIn(map, highest, firstBlock, count, found);
     if (snapshots.keepsTombstones()) {
-      snapshots
-          .from(snapshot)
-          .forEach(each -> findTombstones(each, highest, firstBlock, count, found));
+      kept.forEach(each -> findTombstones(each, highest, firstBlock, count, found));
       findTombstones(map, highest, firstBlock, count, found);
     }
     return found.build();
@@ -269,13 +268,14 @@ public final class ReplicaContent {
       VolumeMap from, long highest, long firstBlock, int count, BlockLookup.Builder found) {
     for (int i = 0; i < count; i++) {
       long block = firstBlock + i;
+      if (found.isResolved(i)) {
+        continue;
+      }
       boolean data = from.place(block) != Place.NONE;
-      if (!found.isResolved(i) && (data || from == map)) {
-        if (data && from.version(block) <= highest) {
-          found.take(i, from, block);
-        } else {
-          found.unmapped(i);
-        }
+      if (data && from.version(block) <= highest) {
+        found.take(i, from, block);
+      } else if (data || from == map) {
+        found.unmapped(i);
       }
     }
   }
