@@ -9,6 +9,8 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.Internal;
+import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.wire.Message;
 
 /**
@@ -50,6 +52,12 @@ public interface CoordinatorEffects {
   /** {@link io.ashlar.env.Timers#stalledNanos} of the coordinator's loop. */
   default long stalledNanos(long windowNanos) {
     return 0;
+  }
+
+  /** That of the volume's replica on this node, if it has one. */
+  @Internal
+  default BulkBudget bulkBudget() {
+    return BulkBudget.NONE;
   }
 
   /** The cluster feature level in force. */

@@ -537,10 +537,11 @@ public final class CoordinatorMachine {
         ? Optional.empty()
         : Optional.of(
             new Rollback(
-                context,
-                reads,
-                requests,
-                membership.snapshot(membership.rollback()).orElseThrow()));
+                    context,
+                    reads,
+                    requests,
+                    membership.snapshot(membership.rollback()).orElseThrow())
+                .planningWithin(effects::bulkBudget));
   }
 
   /** The front-end starts only once the record shows the rollback as finished. */
@@ -641,6 +642,7 @@ public final class CoordinatorMachine {
     context.fence().markFenced();
     takeover.cancel();
     resyncs.abort(reason);
+    rollback.ifPresent(Rollback::close);
     reads.failAll();
     writes.failAll();
     flushes.failAll();

@@ -20,6 +20,7 @@ import io.ashlar.runtime.ClonedStore.SourceState;
 import io.ashlar.runtime.internal.ForwardingServers;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreEngine;
+import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Hello;
 import io.ashlar.wire.Message.PullHello;
@@ -64,6 +65,9 @@ public final class ReplicaHost {
 
   private final IntSupplier featureLevel;
   private boolean stopped;
+
+  /** For other threads. That of the replica which was opened last. */
+  private volatile BulkBudget bulkBudget = BulkBudget.NONE;
 
   public ReplicaHost(NodePorts ports, StoreEngine engine) {
     this(ports, engine, () -> FeatureLevel.FIRST);
@@ -132,6 +136,9 @@ public final class ReplicaHost {
             ports.bootId(),
             resyncBudget);
     stores.put(store.meta().volume(), store);
+    if (store.bulkBudget().cachedExtents() > 0) {
+      bulkBudget = store.bulkBudget();
+    }
     machines.put(store.meta().volume(), machine);
     publish(machine);
     machine.start(ports.clock().nanos());
@@ -149,6 +156,15 @@ public final class ReplicaHost {
   /** The metadata of the volume's replica here, as of the last tick. Any thread. */
   public Optional<ReplicaMeta> published(VolumeId volume) {
     return Optional.ofNullable(published.get(volume));
+  }
+
+  /** The memory for a bulk read of the volume's replica in any pool of this node. Any thread. */
+  BulkBudget bulkBudget(VolumeId volume) {
+    return hosts.stream()
+        .filter(it -> it.published.containsKey(volume))
+        .map(it -> it.bulkBudget)
+        .findFirst()
+        .orElse(BulkBudget.NONE);
   }
 
   /** Any thread. */

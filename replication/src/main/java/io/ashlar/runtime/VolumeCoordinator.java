@@ -20,6 +20,7 @@ import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.CoordinatorState;
 import io.ashlar.protocol.internal.PowerLossWait;
 import io.ashlar.seal.VolumeKey;
+import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.wire.Message;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -219,6 +220,11 @@ public final class VolumeCoordinator implements BlockDevice {
     @Override
     public long stalledNanos(long windowNanos) {
       return ports.timers().stalledNanos(windowNanos);
+    }
+
+    @Override
+    public BulkBudget bulkBudget() {
+      return replicas.bulkBudget(volume);
     }
 
     @Override

@@ -3,7 +3,9 @@ package io.ashlar.wire;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static io.ashlar.wire.FrameHeader.require;
 
+import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
+import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
@@ -124,7 +126,7 @@ final class SweepCodec {
       case DESCRIBE -> new Sweep.Describe(request, epoch, in.i64(), in.i64(), extent(in));
       case DESCRIBED ->
           new Sweep.Described(request, in.i64(), in.i32(), new ExtentLayers(in.i64(), layers(in)));
-      case LOCATE -> new Sweep.Locate(request, epoch, extent(in), in.i64());
+      case LOCATE -> new Sweep.Locate(request, epoch, extentAddress(in), in.i64());
       case LOCATED -> new Sweep.Located(request, natural(in), positions(in));
       default -> throw new FrameException(header.command() + " is not part of a sweep");
     };
@@ -132,6 +134,10 @@ final class SweepCodec {
 
   private static long extent(BodyReader in) throws FrameException {
     return between(in, 0, ChangedExtents.END - 1);
+  }
+
+  private static long extentAddress(BodyReader in) throws FrameException {
+    return between(in, 0, Address.ofExtent(Snapshot.NUMBER_MAX, ChangedExtents.END - 1));
   }
 
   private static long between(BodyReader in, long min, long max) throws FrameException {

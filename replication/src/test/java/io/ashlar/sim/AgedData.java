@@ -3,6 +3,8 @@ package io.ashlar.sim;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.model.MembershipRules;
+import io.ashlar.model.Snapshot;
 import io.ashlar.sim.Liveness.Interruption;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,13 +28,15 @@ final class AgedData {
   }
 
   void runOne() {
-    switch (rng.nextInt(7)) {
+    switch (rng.nextInt(9)) {
       case 0 -> rebuild(1 + rng.nextInt(2));
       case 1 -> interleavedRebuild(8);
       case 2 -> catchUp();
       case 3 -> rebuildBeside040();
       case 4 -> idleTime();
       case 5 -> flatten();
+      case 6 -> rollBack(1 + rng.nextInt(3));
+      case 7 -> interruptedRollback();
       default -> {
         List<Interruption> all = List.of(Interruption.values());
         interruptedRebuild(all.get(rng.nextInt(all.size())));
@@ -42,12 +46,20 @@ final class AgedData {
 
   /** Writes each volume's first pages, or a random part of them, taking turns page by page. */
   void age(List<LiveVolume> volumes, int pages, int written) {
+    write(volumes, shuffled(pages), written);
+  }
+
+  private int[] shuffled(int pages) {
     int[] order = new int[pages];
     for (int i = 0; i < pages; i++) {
       int other = rng.nextInt(i + 1);
       order[i] = order[other];
       order[other] = i;
     }
+    return order;
+  }
+
+  private static void write(List<LiveVolume> volumes, int[] order, int written) {
     for (int i = 0; i < written; i++) {
       for (LiveVolume volume : volumes) {
         volume.write((long) order[i] * PAGE_BLOCKS, PAGE_BLOCKS);
@@ -153,6 +165,66 @@ final class AgedData {
     expectLargeReads(cluster, new Cost(node.disk.reads() - before, 0), pages);
     cluster.atMost("heap that plans still hold", node.planBytes, 0);
     clone.verify();
+  }
+
+  /** So does each pass of a rollback over the snapshot's blocks. */
+  void rollBack(int replicas) {
+    int pages = 1_024;
+    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveVolume volume = cluster.volume(replicas);
+    Snapshot snapshot = overwrite(volume, pages, pages);
+    long before = readsBeside(cluster, null).reads;
+    volume.attach(cluster.node(rng.nextInt(replicas)));
+    expectLargeReads(cluster, new Cost(readsBeside(cluster, null).reads - before, 0), 2 * pages);
+    verifyRollback(cluster, volume, snapshot);
+  }
+
+  /**
+   * A rollback is exact whether its plans pay, lack heap or need several windows, and also after
+   * its coordinator was closed in the middle of one.
+   */
+  void interruptedRollback() {
+    int pages = 256;
+    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveNode first = cluster.node(0);
+    if (rng.oneIn(2)) {
+      first.kill();
+      first.cacheBytes = 1;
+      first.start();
+    }
+    cluster.node(1).planBytesMax = rng.oneIn(2) ? 0 : Long.MAX_VALUE;
+    LiveVolume volume = cluster.volume(2);
+    Snapshot snapshot = overwrite(volume, 1 << (9 + rng.nextInt(8)), pages);
+    volume.open(first);
+    if (cluster.within(2, () -> first.planBytes > 0)) {
+      long until = cluster.events.now() + rng.between(0, 100_000_000);
+      cluster.await("part of the rollback", 1, () -> cluster.events.now() >= until);
+    }
+    volume.abandon();
+    volume.attach(cluster.node(rng.nextInt(3)));
+    verifyRollback(cluster, volume, snapshot);
+  }
+
+  /** Leaves the volume detached, with a pending rollback to the returned snapshot. */
+  private Snapshot overwrite(LiveVolume volume, int pages, int written) {
+    int[] order = shuffled(pages);
+    write(List.of(volume), order, written);
+    Snapshot snapshot = volume.snapshot(1);
+    write(List.of(volume), order, written);
+    volume.trim(rng.nextInt(pages * PAGE_BLOCKS), 1 + rng.nextInt(16));
+    volume.awaitRequests(10);
+    volume.write((long) pages * PAGE_BLOCKS - 1, 3);
+    volume.awaitRequests(10);
+    volume.detach();
+    volume.change(
+        old -> MembershipRules.rollingBack(old, snapshot.number()).withRollbackUnstarted(true));
+    return snapshot;
+  }
+
+  private static void verifyRollback(LiveCluster cluster, LiveVolume volume, Snapshot snapshot) {
+    cluster.nodes.forEach(it -> cluster.atMost("heap that plans still hold", it.planBytes, 0));
+    volume.expectContentOf(snapshot);
+    volume.verify();
   }
 
   /** At feature level 4 no page is read twice, and no message is new. */

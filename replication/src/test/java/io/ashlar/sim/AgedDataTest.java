@@ -41,6 +41,18 @@ final class AgedDataTest {
   }
 
   @Test
+  void aRollbackReadsInDiskOrder() {
+    assertThatCode(() -> aged.rollBack(2)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aRollbackIsExactWhateverBecomesOfItsPlans() {
+    for (int i = 0; i < 12; i++) {
+      assertThatCode(aged::interruptedRollback).doesNotThrowAnyException();
+    }
+  }
+
+  @Test
   void aReleasedPeerGetsNoNewMessage() {
     assertThatCode(aged::rebuildBeside040).doesNotThrowAnyException();
   }

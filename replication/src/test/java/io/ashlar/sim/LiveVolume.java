@@ -61,6 +61,7 @@ final class LiveVolume implements RecordStore {
   private Timers loop;
   private long session;
   private boolean serving;
+  private boolean ended;
 
   private int outstanding;
   long writtenBytes;
@@ -193,6 +194,12 @@ final class LiveVolume implements RecordStore {
   }
 
   void attach(LiveNode node) {
+    open(node);
+    cluster.await("attaching", 30, () -> serving);
+  }
+
+  /** Starts a coordinator, and does not wait until it serves. */
+  void open(LiveNode node) {
     serving = false;
     change(old -> MembershipRules.attached(old, new Attachment(node.id, "boot")));
     NodePorts ports = node.ports(this);
@@ -214,11 +221,12 @@ final class LiveVolume implements RecordStore {
               @Override
               public void closed(String reason) {
                 serving = false;
+                ended = true;
               }
             });
     session = coordinator.openSession();
+    ended = false;
     coordinator.open();
-    cluster.await("attaching", 30, () -> serving);
   }
 
   boolean isAttachedTo(LiveNode node) {
@@ -228,6 +236,13 @@ final class LiveVolume implements RecordStore {
   void detach() {
     coordinator.close();
     cluster.await("detaching", 30, () -> !serving);
+    change(MembershipRules::detached);
+  }
+
+  /** Detaches it, also if its coordinator does not serve yet. */
+  void abandon() {
+    coordinator.close();
+    cluster.await("closing", 30, () -> ended);
     change(MembershipRules::detached);
   }
 

@@ -109,7 +109,7 @@ public enum Feature {
   KEY_COPIES(5),
   /** A node records the NBD devices that its kernel cannot identify. */
   NBD_DEVICE_RECORDS(5),
-  /** A resync asks where its source stores blocks, and fetches them in that order. */
+  /** A resync or a rollback asks where a replica stores blocks, and fetches them in that order. */
   DISK_ORDER(5),
   /** Nodes probe the quality of their links, and the controller acts on their reports. */
   LINK_REPORTS(5),

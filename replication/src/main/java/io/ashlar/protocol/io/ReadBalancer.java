@@ -1,5 +1,6 @@
 package io.ashlar.protocol.io;
 
+import io.ashlar.model.Address;
 import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.protocol.internal.ReadLoad;
 import io.ashlar.protocol.peer.MemberLink;
@@ -31,7 +32,8 @@ final class ReadBalancer {
   /** Null if the mask is empty. */
   MemberLink choose(long mask, long firstBlock) {
     MemberLink nearest = nearest(mask);
-    if (nearest == null || !isSaturated(nearest.readLoad())) {
+    // A rollback reads its snapshot in the order of one replica's disks.
+    if (nearest == null || Address.snapshot(firstBlock) > 0 || !isSaturated(nearest.readLoad())) {
       return nearest;
     }
     long allowed =

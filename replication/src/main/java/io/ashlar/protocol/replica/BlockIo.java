@@ -263,7 +263,7 @@ public final class BlockIo {
     store.read(
         read.firstBlock(),
         read.count(),
-        session.owner(),
+        Address.snapshot(read.firstBlock()) > 0 ? session.owner().inBulk() : session.owner(),
         (result, run) -> {
           if (result == Result.OK) {
             session.send(new Data(read.request(), run));

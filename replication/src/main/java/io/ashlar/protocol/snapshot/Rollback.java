@@ -12,12 +12,15 @@ import io.ashlar.block.Payload;
 import io.ashlar.model.Address;
 import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.io.ReadPath;
 import io.ashlar.protocol.io.RequestDispatcher;
 import io.ashlar.protocol.state.CoordinatorContext;
 import io.ashlar.protocol.state.RecordClient;
+import io.ashlar.store.internal.BulkBudget;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Supplier;
 
 /**
  * Reverts the volume to a snapshot before the front-end starts. Differences are applied as ordinary
@@ -29,11 +32,19 @@ import java.util.Deque;
  * that needs a lost block leaves the volume intact and can be cancelled.
  */
 public final class Rollback {
-  private static final int EXTENTS_AT_ONCE = 8;
+  private static final int BLOCKS_AT_ONCE = 8 * EXTENT_BLOCKS;
+
+  /** Reads start in bursts of this size, so that the replica can join them. */
+  private static final int BURST_BLOCKS = 2 * EXTENT_BLOCKS;
+
   private static final long RETRY_NANOS = 1_000_000_000L;
 
-  /** Adjacent blocks of one extent. */
-  private record Piece(long firstBlock, int count) {}
+  /**
+   * Adjacent blocks of one extent.
+   *
+   * @param differs whether all are known to differ, so that the volume's need not be read
+   */
+  private record Piece(long firstBlock, int count, boolean differs) {}
 
   private final CoordinatorContext context;
   private final ReadPath reads;
@@ -43,7 +54,8 @@ public final class Rollback {
   private final Deque<Piece> pieces = new ArrayDeque<>();
   private final RollbackScan scan;
   private boolean dryRun;
-  private int inFlight;
+  private int blocksInFlight;
+  private long position;
   private long retryAt;
   private boolean flushing;
   private boolean durable;
@@ -59,8 +71,24 @@ public final class Rollback {
     this.snapshot = snapshot;
     this.session = requests.openSession();
     this.scan =
-        new RollbackScan(context, snapshot, (first, count) -> pieces.add(new Piece(first, count)));
+        new RollbackScan(
+            context,
+            snapshot,
+            (first, count, differs) -> pieces.add(new Piece(first, count, differs)));
     this.dryRun = context.record().membership().canCancelRollback();
+  }
+
+  /** Lets it read in disk order, within the budget of the coordinator's own replica. */
+  @Internal
+  public Rollback planningWithin(Supplier<BulkBudget> budget) {
+    scan.planWithin(budget);
+    return this;
+  }
+
+  /** The coordinator has ended. */
+  @Internal
+  public void close() {
+    scan.close();
   }
 
   /** Whether all in-sync members durably hold the snapshot's content. */
@@ -80,8 +108,7 @@ public final class Rollback {
   /** How far the writing pass has come through the volume's addresses. */
   public long positionBytes() {
     long extentBytes = (long) EXTENT_BLOCKS * BLOCK_BYTES;
-    long extent = pieces.isEmpty() ? scan.position() : pieces.peek().firstBlock / EXTENT_BLOCKS;
-    return dryRun ? 0 : Math.min(extent, context.sizeBytes() / extentBytes) * extentBytes;
+    return Math.min(position, context.sizeBytes() / extentBytes) * extentBytes;
   }
 
   /** What blocks the rollback, for operators; "" if nothing does. */
@@ -93,13 +120,18 @@ public final class Rollback {
     if (context.now() < retryAt || durable) {
       return;
     }
-    while (inFlight < EXTENTS_AT_ONCE && !pieces.isEmpty()) {
-      inFlight++;
-      restore(pieces.poll());
+    if (blocksInFlight <= BLOCKS_AT_ONCE - BURST_BLOCKS) {
+      while (blocksInFlight < BLOCKS_AT_ONCE && context.now() >= retryAt && hasPiece()) {
+        blocksInFlight += pieces.peek().count;
+        restore(pieces.poll());
+      }
     }
-    if (pieces.isEmpty() && !scan.isFinished()) {
-      scan.pump();
-    } else if (pieces.isEmpty() && inFlight == 0 && !flushing) {
+    if (!dryRun) {
+      boolean byScan = pieces.isEmpty() || scan.isInDiskOrder();
+      position =
+          Math.max(position, byScan ? scan.position() : pieces.peek().firstBlock / EXTENT_BLOCKS);
+    }
+    if (!hasPiece() && scan.isFinished() && blocksInFlight == 0 && !flushing) {
       if (dryRun) {
         startWriting();
       } else {
@@ -107,6 +139,13 @@ public final class Rollback {
         submit(Kind.FLUSH, 0, 0, null, this::flushed);
       }
     }
+  }
+
+  private boolean hasPiece() {
+    if (pieces.isEmpty() && !scan.isFinished()) {
+      scan.pump();
+    }
+    return !pieces.isEmpty();
   }
 
   private void startWriting() {
@@ -158,7 +197,7 @@ public final class Rollback {
   }
 
   private void restore(Piece piece) {
-    if (dryRun && piece.count > 1) {
+    if (piece.differs || (dryRun && piece.count > 1)) {
       restore(piece, null); // the current content matters only next to a lost block
       return;
     }
@@ -176,12 +215,12 @@ public final class Rollback {
 
   /** Whether the block is corrupt on every replica. */
   private static boolean isLost(Piece piece, Status status) {
-    return status == Status.IO_ERROR && piece.count == 1;
+    return status == Status.IO_ERROR && piece.count == 1 && !piece.differs;
   }
 
   /**
-   * @param present null if not read in a dry run, or if the volume's block is lost. If the
-   *     snapshot's is lost too, reads of it keep failing
+   * @param present null if it was not needed, or if the volume's block is lost. If the snapshot's
+   *     is lost too, reads of it keep failing
    */
   private void restore(Piece piece, BlockRun present) {
     reads.read(
@@ -206,10 +245,10 @@ public final class Rollback {
 
   /** A failed piece is retried last, since the others may free space for it. */
   private void ended(Piece piece, Status status) {
-    inFlight--;
-    if (status == Status.IO_ERROR && piece.count > 1) {
+    blocksInFlight -= piece.count;
+    if (status == Status.IO_ERROR && (piece.count > 1 || piece.differs)) {
       for (int i = 0; i < piece.count; i++) {
-        pieces.add(new Piece(piece.firstBlock + i, 1));
+        pieces.add(new Piece(piece.firstBlock + i, 1, false));
       }
       return;
     }

@@ -2,25 +2,32 @@ package io.ashlar.protocol.snapshot;
 
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
+import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.BlockSpan;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.state.CoordinatorContext;
+import io.ashlar.store.internal.BulkBudget;
+import io.ashlar.store.internal.BulkPlan;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.internal.Sweep;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Finds the blocks that may differ from a snapshot, by asking any in-sync member. From feature
- * level 4 it skips holes and compares versions, so that unchanged blocks are not read. Loop thread
+ * level 4 it skips holes and compares versions, so that unchanged blocks are not read. From level 5
+ * it hands out scattered blocks in the disk order of the coordinator's own replica. Loop thread
  * only.
  */
 final class RollbackScan {
@@ -29,7 +36,10 @@ final class RollbackScan {
 
   /** Receives blocks within one extent. */
   interface Listener {
-    void mayDiffer(long firstBlock, int count);
+    /**
+     * @param certainly whether each block is known to differ
+     */
+    void mayDiffer(long firstBlock, int count, boolean certainly);
   }
 
   private final CoordinatorContext context;
@@ -40,6 +50,16 @@ final class RollbackScan {
   private int inFlight;
   private long retryAt;
   private long equalBlocks;
+  private Supplier<BulkBudget> budget = () -> BulkBudget.NONE;
+
+  /** Null until an extent is offered to it. */
+  private BulkPlan plan;
+
+  /** The blocks of the plan when it began to hand them out; 0 if it does not. */
+  private long plannedBlocks;
+
+  private long windowStart;
+  private boolean closed;
 
   RollbackScan(CoordinatorContext context, Snapshot snapshot, Listener listener) {
     this.context = context;
@@ -47,8 +67,12 @@ final class RollbackScan {
     this.listener = listener;
   }
 
+  void planWithin(Supplier<BulkBudget> localReplica) {
+    budget = localReplica;
+  }
+
   boolean isFinished() {
-    return nextToList == ChangedExtents.END && toCompare.isEmpty() && inFlight == 0;
+    return nextToList == ChangedExtents.END && toCompare.isEmpty() && inFlight == 0 && plan == null;
   }
 
   /** Requires that it is finished. */
@@ -56,9 +80,28 @@ final class RollbackScan {
     nextToList = 0;
   }
 
-  /** The extents below this one have been handed out. */
+  /** Returns the plan's heap. The scan then never finishes. */
+  void close() {
+    closed = true;
+    if (plan != null) {
+      plan.dropBlocks();
+    }
+  }
+
+  boolean isInDiskOrder() {
+    return plannedBlocks > 0;
+  }
+
+  /** The extents below this one have been handed out; in disk order, as much work as that. */
   long position() {
-    return toCompare.isEmpty() ? nextToList : toCompare.peek();
+    long next = toCompare.isEmpty() ? nextToList : toCompare.peek();
+    if (plan == null) {
+      return next;
+    } else if (!isInDiskOrder()) {
+      return Math.min(next, plan.firstExtent());
+    }
+    long end = Math.min(next, Blocks.extentsIn(context.sizeBytes()));
+    return end - (long) ((double) (end - windowStart) * plan.blocksLeft() / plannedBlocks);
   }
 
   long equalBlocks() {
@@ -67,14 +110,45 @@ final class RollbackScan {
 
   void pump() {
     List<MemberLink> readable = context.members().of(context.sets().readableMask());
-    if (readable.isEmpty() || context.now() < retryAt) {
+    if (readable.isEmpty() || context.now() < retryAt || closed) {
       return;
     }
-    while (inFlight < REQUESTS_MAX && !toCompare.isEmpty()) {
-      compare(readable.getFirst(), toCompare.poll());
+    if (plan != null && inFlight == 0 && plan.isCollecting() && isWindowAtEnd()) {
+      windowStart = plan.firstExtent();
+      plan.endCollecting();
+      plannedBlocks = plan.hasBatch() ? plan.blocksLeft() : 0;
     }
-    if (inFlight == 0 && nextToList < ChangedExtents.END) {
-      list(readable.getFirst());
+    if (plan != null && !plan.isCollecting()) {
+      pumpPlan(readable.getFirst());
+    } else if (plan == null || !plan.isFull()) {
+      while (inFlight < REQUESTS_MAX && !toCompare.isEmpty()) {
+        compare(readable.getFirst(), toCompare.poll(), true);
+      }
+      if (inFlight == 0 && nextToList < ChangedExtents.END) {
+        list(readable.getFirst());
+      }
+    }
+  }
+
+  private boolean isWindowAtEnd() {
+    return plan.isFull() || (toCompare.isEmpty() && nextToList == ChangedExtents.END);
+  }
+
+  /**
+   * Restored blocks get new versions, so a second visit would write them again. A plan therefore
+   * hands out either all of its blocks or all of its extents.
+   */
+  private void pumpPlan(MemberLink member) {
+    if (plan.hasBatch()) {
+      plan.takeBatch().forEach(run -> report(run.firstBlock(), run.count(), true));
+    } else if (!isInDiskOrder() && plan.hasExtents()) {
+      while (inFlight < REQUESTS_MAX && plan.hasExtents()) {
+        compare(member, plan.takeExtent(), false);
+      }
+    } else {
+      plan = null;
+      plannedBlocks = 0;
+      pump();
     }
   }
 
@@ -92,7 +166,7 @@ final class RollbackScan {
             changes.page().extentsWithData().forEach(toCompare::add);
             nextToList = changes.page().end();
           } else if (response instanceof Message.Extents found) {
-            Arrays.stream(found.extents()).forEach(extent -> report(extent, -1));
+            Arrays.stream(found.extents()).forEach(extent -> reportExtent(extent, -1, false));
             nextToList = found.nextExtent() < 0 ? ChangedExtents.END : found.nextExtent();
           } else {
             retryAt = context.now() + RETRY_NANOS;
@@ -101,7 +175,7 @@ final class RollbackScan {
   }
 
   /** Without a description, the whole extent is read. */
-  private void compare(MemberLink member, long extent) {
+  private void compare(MemberLink member, long extent, boolean isFirstVisit) {
     send(
         member,
         new Sweep.Describe(
@@ -110,22 +184,72 @@ final class RollbackScan {
             snapshot.version() + 1,
             snapshot.version(),
             extent),
-        response ->
-            report(
-                extent,
-                response instanceof Sweep.Described described
-                    ? described.layers().changedSince(snapshot)
-                    : -1));
+        response -> {
+          if (!(response instanceof Sweep.Described described)) {
+            reportExtent(extent, -1, false);
+            return;
+          }
+          long changed = described.layers().changedSince(snapshot);
+          equalBlocks += isFirstVisit ? Long.bitCount(~changed) : 0;
+          Optional<MemberLink> planned =
+              isFirstVisit && changed != 0 ? plannedReplica() : Optional.empty();
+          planned.ifPresentOrElse(
+              it -> offer(it, extent, changed), () -> reportExtent(extent, changed, true));
+        });
   }
 
-  private void report(long extent, long mask) {
-    equalBlocks += Long.bitCount(~mask);
+  /** Reads of a snapshot go to the local replica, and its node lends the plan's heap. */
+  private Optional<MemberLink> plannedReplica() {
+    int local = context.members().localSlot();
+    if (local < 0
+        || closed
+        || !context.members().allSupport(Feature.DISK_ORDER.level())
+        || budget.get().cachedExtents() == 0) {
+      return Optional.empty();
+    }
+    return context.members().of(context.sets().readableMask() & 1L << local).stream().findFirst();
+  }
+
+  private void offer(MemberLink local, long extent, long changed) {
+    send(
+        local,
+        new Sweep.Locate(
+            context.members().nextRequest(),
+            context.epoch(),
+            Address.ofExtent(snapshot.number(), extent),
+            changed),
+        response -> {
+          long taken =
+              response instanceof Sweep.Located located && !closed
+                  ? add(extent, located.positions().only(changed), located.cachedExtents())
+                  : 0;
+          reportExtent(extent, changed & ~taken, true);
+        });
+  }
+
+  /** Returns the blocks that the plan has taken. */
+  private long add(long extent, BlockPositions positions, int cachedExtents) {
+    if (plan == null && positions.isScattered()) {
+      plan = new BulkPlan(budget.get());
+    }
+    if (plan == null) {
+      return 0;
+    }
+    plan.limit(cachedExtents);
+    plan.visit();
+    return positions.isScattered() && plan.add(extent, positions) ? positions.mask() : 0;
+  }
+
+  private void reportExtent(long extent, long mask, boolean certainly) {
     for (BlockSpan span : BlockSpan.of(mask)) {
-      long first = extent * EXTENT_BLOCKS + span.from();
-      long count = Math.min(span.count(), Blocks.blocksIn(context.sizeBytes()) - first);
-      if (count > 0) {
-        listener.mayDiffer(first, (int) count);
-      }
+      report(extent * EXTENT_BLOCKS + span.from(), span.count(), certainly);
+    }
+  }
+
+  private void report(long first, int blocks, boolean certainly) {
+    long count = Math.min(blocks, Blocks.blocksIn(context.sizeBytes()) - first);
+    if (count > 0) {
+      listener.mayDiffer(first, (int) count, certainly);
     }
   }
 

@@ -20,6 +20,10 @@ public record IoOwner(IoClass ioClass, BooleanSupplier cancelled, boolean isBulk
     this(ioClass, cancelled, ioClass == IoClass.RESYNC);
   }
 
+  public IoOwner inBulk() {
+    return new IoOwner(ioClass, cancelled, true);
+  }
+
   /** An owner that never cancels. */
   public static IoOwner of(IoClass ioClass) {
     return new IoOwner(ioClass, () -> false);

@@ -93,7 +93,8 @@ public sealed interface Sweep extends Message {
   /**
    * From feature level 5.
    *
-   * @param mask the wanted blocks of the volume's extent
+   * @param extent of the volume, or its address in a snapshot
+   * @param mask the wanted blocks
    */
   record Locate(long request, int epoch, long extent, long mask) implements Request {}
 

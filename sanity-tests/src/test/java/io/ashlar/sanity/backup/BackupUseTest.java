@@ -52,6 +52,29 @@ final class BackupUseTest extends BlockScenario {
   }
 
   @Test
+  void pagesThatWereWrittenAtRandomSurviveBackupsAndARollback() throws Exception {
+    site.target("aged", "");
+    CsiVolume volume = volume("aged", 32);
+    String age =
+        "fio --name=age --filename=%s --rw=randwrite --bs=8k --direct=1 --ioengine=libaio"
+            + " --iodepth=16 --refill_buffers --end_fsync=1 --randseed=%d --io_size=%dM";
+    site.onNode(age, volume.target("node1"), 1, 32);
+    String first = checksum(volume);
+    site.ashlar("snapshot create aged-first --volume aged");
+    site.ashlar("backup create aged-full --volume aged --target aged");
+    site.onNode(age, volume.target("node1"), 2, 12);
+    site.onNode("blkdiscard -f -o 12288 -l 1M %s", volume.target("node1"));
+    site.ashlar("backup create aged-next --volume aged --target aged");
+    site.ashlar("backup restore aged-next aged-copy");
+    assertThat(checksum(mount("aged-copy"))).isEqualTo(checksum(volume));
+
+    volume.unmount("node1");
+    volume.detach("node1");
+    site.ashlar("volume rollback aged aged-first --yes --wait");
+    assertThat(checksum(mount("aged"))).isEqualTo(first);
+  }
+
+  @Test
   void aStandbyPromotedInTheMiddleOfABackupHoldsThePreviousOne() throws Exception {
     String set = "backup target set nfs file://" + Files.createDirectory(work.resolve("nfs"));
     site.ashlar(set);
