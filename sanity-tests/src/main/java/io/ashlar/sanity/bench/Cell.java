@@ -15,22 +15,31 @@ enum Cell {
   APPEND("4 KiB append + fsync on ext4", "IOPS"),
   READ_BESIDE_SYNC("QD1 reads beside the volume's write + fdatasync", "IOPS"),
   LARGE_WRITE("1 MiB write, QD4", "MiB/s"),
+  LINKED_READ("4 KiB random read, QD32, through one clone link", "IOPS"),
+  CHAIN_READ("4 KiB random read, QD32, through four clone links", "IOPS"),
   NEIGHBOUR("QD1 reads beside a neighbour's QD64 writes", "IOPS"),
   PGBENCH_8("pgbench, 8 clients", "TPS"),
   PGBENCH_1("pgbench, 1 client", "TPS"),
   WIDE_READ("4 KiB random read, QD32, beyond the map cache", "IOPS"),
   WIDE_WRITE("4 KiB random write, QD32, beyond the map cache", "IOPS"),
   AGED_SCAN("1 MiB read, QD4, of randomly written data", "MiB/s"),
+  IDLE_SCAN("The first such scan, after idle time", "MiB/s"),
   REBUILD("Building a replica", "MiB/s"),
+  RANDOM_REBUILD("Building a replica of randomly written 8 KiB pages", "MiB/s"),
   FULL_WRITE("4 KiB random write, QD32, pool 80% full", "IOPS"),
   POOL_READ("Busiest pool thread, per 4 KiB read", "µs"),
   POOL_WRITE("Busiest pool thread, per 4 KiB write", "µs"),
   WRITE_CPU("All daemons, per 4 KiB write at QD32", "µs"),
+  READ_CPU("All daemons, per 4 KiB read at QD32", "µs"),
+  LARGE_WRITE_CPU("All daemons, per 1 MiB write at QD4", "µs"),
   COMMIT_SYNCS("Disks synced by a commit, of eight", "disks"),
   COMMIT_BYTES("Disk writes of a 4 KiB commit", "times"),
   COMMIT_BYTES_LZ4("Disk writes of a 4 KiB commit with LZ4", "times"),
   ZONE_READS("Reads that cross zones", "%"),
   AGED_REBUILD("Disk reads to rebuild 1 GiB of randomly written 8 KiB pages", "reads"),
+  AGED_BACKUP("Disk reads to back up that GiB", "reads"),
+  AGED_CATCH_UP("Disk reads to catch up with 1 GiB of scattered changes", "reads"),
+  AGED_INCREMENT("Disk reads to back up those changes", "reads"),
   DISCARD("Discarded after deleting 1 GiB", "%");
 
   final String title;
@@ -50,8 +59,8 @@ enum Cell {
     return switch (this) {
       case NEIGHBOUR, APPEND, READ_BESIDE_SYNC, PGBENCH_1, FULL_WRITE, PGBENCH_8 ->
           subject == Subject.RAW || subject.replicas == 2;
-      case COMMIT_SYNCS -> subject == Subject.ASHLAR_1; // 0.3.0 does not count syncs
-      case WRITE_CPU -> subject.isVolume();
+      case COMMIT_SYNCS -> subject == Subject.ASHLAR_1; // up to 0.3.0, releases do not count syncs
+      case WRITE_CPU, READ_CPU, LARGE_WRITE_CPU -> subject.isVolume();
       case ZONE_READS -> subject.isVolume() && subject.replicas == 3;
       case WIDE_READ,
           WIDE_WRITE,
@@ -59,10 +68,16 @@ enum Cell {
           POOL_WRITE,
           COMMIT_BYTES,
           COMMIT_BYTES_LZ4,
+          LINKED_READ,
+          CHAIN_READ,
+          RANDOM_REBUILD,
           AGED_REBUILD,
+          AGED_BACKUP,
+          AGED_CATCH_UP,
+          AGED_INCREMENT,
           DISCARD ->
           subject.isVolume() && subject.replicas == 1;
-      case AGED_SCAN, REBUILD -> subject.replicas == 1;
+      case AGED_SCAN, IDLE_SCAN, REBUILD -> subject.replicas == 1;
       case SYNC_32, DSYNC_1 -> subject != Subject.QEMU;
       default -> true;
     };
@@ -70,7 +85,7 @@ enum Cell {
 
   /** Whether it runs on the cluster of {@link LargeTrials}. */
   boolean isLarge() {
-    return this == WIDE_READ || this == WIDE_WRITE || this == AGED_SCAN || this == REBUILD;
+    return compareTo(WIDE_READ) >= 0 && compareTo(RANDOM_REBUILD) <= 0;
   }
 
   /** Whether its figure is a cost or a count, and no speed. */
@@ -92,7 +107,8 @@ enum Cell {
   Optional<Cell> baseline() {
     return switch (this) {
       case READ_BESIDE_SYNC, NEIGHBOUR -> Optional.of(READ_1);
-      case WIDE_READ -> Optional.of(READ_32);
+      case RANDOM_REBUILD -> Optional.of(REBUILD);
+      case WIDE_READ, LINKED_READ, CHAIN_READ -> Optional.of(READ_32);
       case WIDE_WRITE -> Optional.of(WRITE_32);
       default -> Optional.empty();
     };

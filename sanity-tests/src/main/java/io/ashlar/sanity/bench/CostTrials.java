@@ -111,14 +111,13 @@ final class CostTrials {
     return nanos;
   }
 
-  Trial daemonsPerWrite() throws IOException, InterruptedException {
+  Trial daemonsPerRequest(Workload workload) throws IOException, InterruptedException {
     Target target = testbed.target(subject);
     return seconds -> {
       double before = CpuTime.secondsOf(target.servers());
-      Sample writes =
-          Bench.measure(Workload.RANDOM_WRITE_32, target, testbed.sizeBytes(), seconds, List.of());
+      Sample done = Bench.measure(workload, target, testbed.sizeBytes(), seconds, List.of());
       return Sample.only(
-          (CpuTime.secondsOf(target.servers()) - before) * 1e6 / (seconds * writes.operations()));
+          (CpuTime.secondsOf(target.servers()) - before) * 1e6 / (seconds * done.operations()));
     };
   }
 
@@ -191,66 +190,11 @@ final class CostTrials {
     return diskBytes(cluster.daemon(node), "read_bytes");
   }
 
-  /** Adds a disk of the class {@code device}, and returns its path. */
-  private String addLoopDevice(DevCluster cluster, String node, String file, long bytes)
-      throws IOException, InterruptedException {
-    var _ = cluster.exec(node, "truncate", "-s", Long.toString(bytes), file);
-    String device =
-        cluster.exec(node, "losetup", "--find", "--show", "--direct-io=on", file).strip();
-    try {
-      var _ =
-          cluster.cli(
-              testbed.tree(subject), "disk", "add", "--node", node, "--class", "device", device);
-    } finally {
-      var _ =
-          cluster.exec(node, "losetup", "--detach", device); // takes effect when the daemon ends
-    }
-    return device;
-  }
-
-  /** The requests that reach the source's loop device, as the kernel counts them. */
-  Trial readsOfAgedRebuild() throws IOException, InterruptedException {
-    long bytes = testbed.sizeBytes();
-    DevCluster cluster = testbed.ownCluster(subject, "aged", 2, GIB);
-    List<String> devices = new ArrayList<>();
-    for (String node : List.of(CLIENT, "node2")) {
-      String file = testbed.file("aged-" + node + "-of-" + subject).toString();
-      devices.add(addLoopDevice(cluster, node, file, 2 * GIB + 2 * bytes));
-    }
-    Path stat =
-        Path.of("/sys/block").resolve(Path.of(devices.getFirst()).getFileName()).resolve("stat");
-    Thread.sleep(Duration.ofSeconds(3)); // until a heartbeat has reported the free space
-    return _ -> {
-      CsiVolume volume =
-          Testbed.volume(
-              cluster,
-              "aged-" + System.nanoTime(),
-              bytes,
-              1,
-              CsiVolume.BLOCK,
-              Map.of("ashlar.io/disk-class", "device", "ashlar.io/keep-deleted", "0"));
-      Target aged = Testbed.device(cluster, volume, CLIENT);
-      LargeTrials.onePass(aged, bytes, "--rw=randwrite", "--bs=8k", "--iodepth=32");
-      long before = completedReads(stat);
-      var _ = cluster.cli(testbed.tree(subject), "volume", "set", volume.id(), "replicas=1");
-      var _ = new Copies(cluster, volume.id()).awaitInSync(CLIENT, 2);
-      long reads = completedReads(stat) - before;
-      volume.unmount(CLIENT);
-      volume.detach(CLIENT);
-      volume.delete();
-      return Sample.only((double) reads * GIB / bytes);
-    };
-  }
-
-  private static long completedReads(Path stat) throws IOException {
-    return Long.parseLong(Files.readString(stat).strip().split(" ", 2)[0]);
-  }
-
   /** On a loop device, whose sparse file shrinks by what is discarded. */
   Trial discarded() throws IOException, InterruptedException {
     String file = testbed.file("device-of-" + subject).toString();
     DevCluster cluster = testbed.ownCluster(subject, "discard", 1, GIB);
-    var _ = addLoopDevice(cluster, CLIENT, file, 4 * GIB);
+    var _ = testbed.addLoopDevice(subject, cluster, CLIENT, file, 4 * GIB);
     return _ -> {
       Thread.sleep(Duration.ofSeconds(3)); // until a heartbeat has reported the free space
       CsiVolume volume =

@@ -6,9 +6,11 @@ import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,10 +26,15 @@ final class LargeTrials {
   private static final int REBUILD_FACTOR = 8;
   private static final int IDLE_SECONDS_MAX = 120;
   private static final int SAMPLING_SECONDS = 3;
+  private static final String[] RANDOM_PAGES = {"--rw=randwrite", "--bs=8k", "--iodepth=32"};
+
+  /** A disk counts as idle after a minute. */
+  private static final Duration UNTIL_IDLE = Duration.ofSeconds(70);
 
   private final Testbed testbed;
   private final Subject subject;
   private Optional<Target> wide = Optional.empty();
+  private boolean hasSecondNode;
 
   LargeTrials(Testbed testbed, Subject subject) {
     this.testbed = testbed;
@@ -37,7 +44,9 @@ final class LargeTrials {
   /** Twice the data of these cells, so that garbage collection does not dominate. */
   static long diskBytes(long sizeBytes, Collection<Cell> cells) {
     boolean wide = cells.contains(Cell.WIDE_READ) || cells.contains(Cell.WIDE_WRITE);
-    int rebuilt = cells.contains(Cell.REBUILD) ? REBUILD_FACTOR : 0;
+    long rebuilt =
+        REBUILD_FACTOR
+            * cells.stream().filter(it -> it == Cell.REBUILD || it == Cell.RANDOM_REBUILD).count();
     return (1L << 30) + sizeBytes * ((wide ? 2 * WIDE_FACTOR : 8) + rebuilt);
   }
 
@@ -73,17 +82,44 @@ final class LargeTrials {
     long bytes = testbed.sizeBytes();
     Target aged = writtenAtRandom("aged", bytes);
     onePass(aged, bytes, "--rw=read", "--bs=1m", "--iodepth=4");
+    if (subject.isVolume()) {
+      awaitDefragmentation(cluster());
+    }
+    return seconds -> Bench.measure(Workload.SEQUENTIAL_READ, aged, bytes, seconds, List.of());
+  }
+
+  /** On a node of its own, which nothing else keeps busy. There is only one first scan. */
+  Trial idleScan() throws IOException, InterruptedException {
+    long bytes = testbed.sizeBytes();
+    Target aged;
+    if (subject.isVolume()) {
+      DevCluster cluster = testbed.ownCluster(subject, "idle", 1, (1L << 30) + 16 * bytes);
+      CsiVolume volume = Testbed.volume(cluster, "idle", bytes, 1, CsiVolume.BLOCK);
+      aged = Testbed.device(cluster, volume, Testbed.CLIENT);
+      onePass(aged, bytes, RANDOM_PAGES);
+      Thread.sleep(UNTIL_IDLE);
+      awaitDefragmentation(cluster);
+    } else {
+      aged = testbed.rawDisk("idle", bytes);
+      onePass(aged, bytes, RANDOM_PAGES);
+    }
+    Sample first =
+        Bench.measure(
+            Workload.SEQUENTIAL_READ, aged, bytes, IDLE_SECONDS_MAX, List.of("--time_based=0"));
+    return _ -> first;
+  }
+
+  private static void awaitDefragmentation(DevCluster cluster) throws InterruptedException {
     double before = -1;
-    for (int idle = 0; subject.isVolume() && idle < IDLE_SECONDS_MAX; idle += SAMPLING_SECONDS) {
+    for (int idle = 0; idle < IDLE_SECONDS_MAX; idle += SAMPLING_SECONDS) {
       Thread.sleep(SAMPLING_SECONDS * 1000L);
       double now =
-          cluster().diskMetric(Testbed.CLIENT, "ashlar_disk_defragmented_blocks_total").orElse(0);
+          cluster.diskMetric(Testbed.CLIENT, "ashlar_disk_defragmented_blocks_total").orElse(0);
       if (now == before) {
         break;
       }
       before = now;
     }
-    return seconds -> Bench.measure(Workload.SEQUENTIAL_READ, aged, bytes, seconds, List.of());
   }
 
   /** Adds a second replica and removes it again. For the raw subject, dd copies a file. */
@@ -94,10 +130,34 @@ final class LargeTrials {
       List<String> prefix = testbed.rawDisk("source-copy", bytes).prefix();
       return _ -> copy(prefix, testbed.file("source"), bytes);
     }
-    cluster().addNode((1L << 30) + bytes + bytes / 2);
-    CsiVolume volume = Testbed.volume(cluster(), "source", bytes, 1, CsiVolume.BLOCK);
-    onePass(device(volume), bytes, "--rw=write", "--bs=1m", "--iodepth=4");
+    CsiVolume volume = source("source", "--rw=write", "--bs=1m", "--iodepth=4");
     return _ -> addAndRemoveReplica(volume);
+  }
+
+  /** With a new volume each time, since the source may defragment what a resync has read. */
+  Trial randomRebuild() {
+    return _ -> {
+      CsiVolume volume = source("random-" + System.nanoTime(), RANDOM_PAGES);
+      Sample speed = addAndRemoveReplica(volume);
+      volume.unmount(Testbed.CLIENT);
+      volume.detach(Testbed.CLIENT);
+      volume.delete();
+      return speed;
+    };
+  }
+
+  private CsiVolume source(String name, String... pattern)
+      throws IOException, InterruptedException {
+    long bytes = REBUILD_FACTOR * testbed.sizeBytes();
+    if (!hasSecondNode) {
+      cluster().addNode((1L << 30) + bytes + bytes / 2);
+      hasSecondNode = true;
+    }
+    CsiVolume volume =
+        Testbed.volume(
+            cluster(), name, bytes, 1, CsiVolume.BLOCK, Map.of("ashlar.io/keep-deleted", "0"));
+    onePass(device(volume), bytes, pattern);
+    return volume;
   }
 
   private static Sample copy(List<String> prefix, Path source, long bytes)

@@ -71,6 +71,14 @@ public final class PodBenchMain implements Callable<Integer> {
   int sizeMebibytes = 256;
 
   @Option(
+      names = "--interleave",
+      paramLabel = "VOLUMES",
+      description =
+          "For the cells that count disk reads, write so many volumes in turn, and copy one."
+              + " Default: ${DEFAULT-VALUE}.")
+  int interleaved = 1;
+
+  @Option(
       names = "--delay",
       split = ",",
       paramLabel = "MS",
@@ -91,7 +99,7 @@ public final class PodBenchMain implements Callable<Integer> {
       names = "--release",
       paramLabel = "COMMIT",
       description = "What the release subjects run. Default: ${DEFAULT-VALUE}.")
-  String release = "94c827a4";
+  String release = "d3f74c57";
 
   @Option(
       names = "--disk-profile",
@@ -141,13 +149,14 @@ public final class PodBenchMain implements Callable<Integer> {
     Files.createDirectories(out);
     try (Testbed testbed =
         new Testbed(
-            top,
-            folder,
-            (long) sizeMebibytes << 20,
-            warmUpSeconds > 0,
-            release,
-            diskProfile,
-            cells)) {
+                top,
+                folder,
+                (long) sizeMebibytes << 20,
+                warmUpSeconds > 0,
+                release,
+                diskProfile,
+                cells)
+            .interleaving(interleaved)) {
       try {
         List<Entry> entries = prepare(testbed);
         warmUp(entries);
@@ -195,6 +204,7 @@ public final class PodBenchMain implements Callable<Integer> {
     checkRange("--rounds", rounds, 1, 100);
     checkRange("--warm-up", warmUpSeconds, 0, 600);
     delaysMillis.forEach(delay -> checkRange("--delay", delay, 0, 100));
+    checkRange("--interleave", interleaved, 1, 32);
     checkRange("--idle", idleVolumes, 0, 110);
     checkRange("--size", sizeMebibytes, 32, 65_536);
     if (cells.stream().noneMatch(cell -> subjects.stream().anyMatch(cell::appliesTo))) {

@@ -23,7 +23,8 @@ final class SpeedTables {
     Results costs = all.only(Cell::isCost);
     return table(SPEED, "%,.0f", results, figures(results, Sample::operations))
         + table("Speed ratio", "%.2f", results, ratios(results))
-        + table("Of reads alone, or of a cached map", "%.2f", results, fractions(results))
+        + table(
+            "Of the same alone, cached, unlinked or in order", "%.2f", results, fractions(results))
         + table("p99 latency (µs)", "%,.0f", results, figures(results, Sample::p99Micros))
         + table("CPU per I/O (µs)", "%,.1f", results, figures(results, Sample::cpuMicros))
         + table(COSTS, "%.2f", costs, figures(costs, Sample::operations));

@@ -38,11 +38,14 @@ final class Testbed implements AutoCloseable {
   private final String releaseCommit;
   private final String diskProfile;
   private final Map<Subject, CostTrials> costs = new EnumMap<>(Subject.class);
+  private final Map<Subject, AgedTrials> aged = new EnumMap<>(Subject.class);
+  private final Map<Subject, LinkTrials> links = new EnumMap<>(Subject.class);
   private final Peers peers;
   private final Map<String, DevCluster> clusters = new HashMap<>();
   private final Map<String, Target> targets = new HashMap<>();
   private final Map<Subject, LargeTrials> large = new EnumMap<>(Subject.class);
   private final Map<Subject, Pgbench> databases = new EnumMap<>(Subject.class);
+  private int interleaved = 1;
 
   /**
    * @param precondition whether to overwrite the nodes' disks first; see {@link Bench#fill(int)}
@@ -104,6 +107,20 @@ final class Testbed implements AutoCloseable {
     return DevCluster.up(top, folder.resolve(name), nodes, options.toArray(String[]::new));
   }
 
+  /** So many volumes are written in turn with each aged one, including itself. */
+  Testbed interleaving(int volumes) {
+    interleaved = volumes;
+    return this;
+  }
+
+  AgedTrials aged(Subject subject) {
+    return aged.computeIfAbsent(subject, _ -> new AgedTrials(this, subject, interleaved));
+  }
+
+  LinkTrials links(Subject subject) {
+    return links.computeIfAbsent(subject, _ -> new LinkTrials(this, subject));
+  }
+
   CostTrials costs(Subject subject) {
     return costs.computeIfAbsent(subject, _ -> new CostTrials(this, subject));
   }
@@ -118,15 +135,34 @@ final class Testbed implements AutoCloseable {
       return Target.file(name, path);
     }
     DevCluster cluster = cluster(Subject.RAW);
-    var _ =
-        cluster.exec(
-            CLIENT,
-            top + "/deploy/dev/lib/emulated-disk",
-            diskProfile,
-            path,
-            path + ".data",
-            Long.toString(bytes));
+    emulateDisk(cluster, CLIENT, path, bytes);
     return Target.device(name, cluster.execCommand(CLIENT, List.of()), path, List.of());
+  }
+
+  /** Adds a disk of the class {@code device} with the run's profile, and returns its path. */
+  String addLoopDevice(Subject subject, DevCluster cluster, String node, String file, long bytes)
+      throws IOException, InterruptedException {
+    if (diskProfile.equals(UNTHROTTLED)) {
+      var _ = cluster.exec(node, "truncate", "-s", Long.toString(bytes), file);
+    } else {
+      emulateDisk(cluster, node, file, bytes);
+    }
+    String device =
+        cluster.exec(node, "losetup", "--find", "--show", "--direct-io=on", file).strip();
+    try {
+      var _ =
+          cluster.cli(tree(subject), "disk", "add", "--node", node, "--class", "device", device);
+    } finally {
+      var _ =
+          cluster.exec(node, "losetup", "--detach", device); // takes effect when the daemon ends
+    }
+    return device;
+  }
+
+  private void emulateDisk(DevCluster cluster, String node, String path, long bytes)
+      throws IOException, InterruptedException {
+    String script = top + "/deploy/dev/lib/emulated-disk";
+    var _ = cluster.exec(node, script, diskProfile, path, path + ".data", Long.toString(bytes));
   }
 
   /** A directory for the raw subject. With a profile it is ext4 on an emulated disk. */

@@ -27,19 +27,26 @@ interface Trial {
       case WIDE_READ -> testbed.large(subject).beyondMapCache(Workload.RANDOM_READ_32);
       case WIDE_WRITE -> testbed.large(subject).beyondMapCache(Workload.RANDOM_WRITE_32);
       case AGED_SCAN -> testbed.large(subject).agedScan();
+      case IDLE_SCAN -> testbed.large(subject).idleScan();
       case REBUILD -> testbed.large(subject).rebuild();
+      case RANDOM_REBUILD -> testbed.large(subject).randomRebuild();
+      case LINKED_READ -> testbed.links(subject).readsThrough(1);
+      case CHAIN_READ -> testbed.links(subject).readsThrough(4);
       case FULL_WRITE ->
           subject.isVolume()
               ? testbed.large(subject).nearlyFull()
               : prepare(testbed, Cell.WRITE_32, subject);
       case POOL_READ -> testbed.costs(subject).busiestPoolThread(Workload.RANDOM_READ_32);
       case POOL_WRITE -> testbed.costs(subject).busiestPoolThread(Workload.RANDOM_WRITE_32);
-      case WRITE_CPU -> testbed.costs(subject).daemonsPerWrite();
+      case WRITE_CPU -> testbed.costs(subject).daemonsPerRequest(Workload.RANDOM_WRITE_32);
+      case READ_CPU -> testbed.costs(subject).daemonsPerRequest(Workload.RANDOM_READ_32);
+      case LARGE_WRITE_CPU -> testbed.costs(subject).daemonsPerRequest(Workload.SEQUENTIAL_WRITE);
       case COMMIT_SYNCS -> testbed.costs(subject).syncsPerCommit();
       case COMMIT_BYTES -> testbed.costs(subject).bytesPerCommit("none");
       case COMMIT_BYTES_LZ4 -> testbed.costs(subject).bytesPerCommit("lz4");
       case ZONE_READS -> testbed.costs(subject).readsAcrossZones();
-      case AGED_REBUILD -> testbed.costs(subject).readsOfAgedRebuild();
+      case AGED_REBUILD, AGED_BACKUP, AGED_CATCH_UP, AGED_INCREMENT ->
+          testbed.aged(subject).reads(cell);
       case DISCARD -> testbed.costs(subject).discarded();
     };
   }
