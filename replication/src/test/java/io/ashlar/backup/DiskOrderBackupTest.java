@@ -105,7 +105,7 @@ final class DiskOrderBackupTest {
       age(random.nextInt(1_000));
       volume.fill(Pack.SECTION_BLOCKS - random.nextInt(200), random.nextInt(200));
       volume.zero(2L * Pack.SECTION_BLOCKS - random.nextInt(200), random.nextInt(200));
-      long limit = 1 + random.nextInt(8 << 20);
+      long limit = 1L + random.nextInt(8 << 20);
       ScratchSpace scratch = scratch(limit);
 
       backUp(

@@ -65,7 +65,7 @@ final class AgedTrials {
     cluster =
         testbed.ownCluster(
             subject, "aged", 2, GIB, "--node-flag", "--map-cache=" + LargeTrials.MAP_CACHE);
-    String device = addDisk(CLIENT, 2 * GIB + 2 * interleaved * bytes);
+    String device = addDisk(CLIENT, 2 * GIB + 2 * bytes * interleaved);
     var _ = addDisk(OTHER, 2 * GIB + 2 * bytes);
     statistics = Path.of("/sys/block").resolve(Path.of(device).getFileName()).resolve("stat");
     Path backups = Files.createDirectories(testbed.file("backups-of-" + subject));
