@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
@@ -116,8 +117,19 @@ final class FaultyCluster implements AutoCloseable {
         "%s (%s) after %d s%n",
         code, words, Duration.ofNanos(System.nanoTime() - start).toSeconds());
     assertThat(status.path("health").asText()).isNotEqualTo("ok");
+    for (JsonNode finding : status.path("findings")) {
+      if (code.equals("DiskFailed") && finding.path("code").asText().equals(code)) {
+        takeRemovalOfReplacedDisk((ArrayNode) finding.path("actions"));
+      }
+    }
     assertThat(status.toString())
         .doesNotContainPattern("ashlar \\w+ (drain|promote|delete|remove|discard|purge)");
+  }
+
+  /** A failed disk may be removed, but only after its replacement and with a warning. */
+  private static void takeRemovalOfReplacedDisk(ArrayNode actions) {
+    assertThat(actions.findValuesAsText("verb")).containsExactly("disk add", "disk remove");
+    assertThat(actions.remove(1).path("warning").asText()).contains("lost for good");
   }
 
   void awaitOk() throws Exception {
