@@ -303,4 +303,23 @@ final class AgedData {
     expectLargeReads(cluster, new Cost(node.disk.reads() - before, 0), 2 * pages);
     volumes.forEach(LiveVolume::verify);
   }
+
+  /** Once a hard disk is measured, a scan reads across batch headers. */
+  void scanOfSmallBatches() {
+    int mebibytes = 4;
+    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveVolume volume = cluster.volume(1);
+    for (int first = 0; first < mebibytes * 256; first += 32) {
+      volume.write(first, 32);
+      volume.awaitRequests(10);
+    }
+    for (int block = 0; block < 32; block++) {
+      volume.readAndVerify(block, 1);
+      volume.awaitRequests(10);
+    }
+    long before = cluster.node(0).disk.reads();
+    volume.readAndVerify(0, mebibytes * 256);
+    volume.awaitRequests(10);
+    cluster.atMost("disk reads", cluster.node(0).disk.reads() - before, 2 * mebibytes);
+  }
 }

@@ -77,6 +77,12 @@ final class AgedDataTest {
   }
 
   @Test
+  void aSlowDiskIsReadAcrossBatchHeaders() {
+    assertThatCode(new AgedData(liveness(DiskProfile.HDD))::scanOfSmallBatches)
+        .doesNotThrowAnyException();
+  }
+
+  @Test
   void idleTimeUndoesAgeingAlsoAfterARestart() {
     assertThatCode(aged::idleTime).doesNotThrowAnyException();
   }

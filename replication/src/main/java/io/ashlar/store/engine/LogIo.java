@@ -243,12 +243,13 @@ public final class LogIo implements ReplicaIo {
       timers.after(0, () -> status.completeRead(run, done));
       return;
     }
-    new VerifiedRead(
+    VerifiedRead.of(
             owner.isBulk() ? joined.diskFor(owner) : engine.scheduler.diskFor(owner),
             pool,
             engine.segments,
             run,
             located.places(),
+            engine.scheduler.device().requestCost().exceedsCopy(),
             (found, corrupt) -> {
               if (owner.cancelled().getAsBoolean()) { // dropped reads look like corruption
                 found.release();

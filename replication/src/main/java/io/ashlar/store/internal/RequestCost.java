@@ -33,6 +33,9 @@ public final class RequestCost {
   /** About 6,700 IOPS. */
   private static final long HIGH_NANOS = 150_000;
 
+  /** 1 MiB at 4 GB/s. */
+  private static final long COPY_NANOS = 250_000;
+
   private long completedAt;
   private int samples;
   private double meanNanos;
@@ -52,6 +55,11 @@ public final class RequestCost {
     return samples < SAMPLES_MIN
         ? PAGES_UNMEASURED
         : Math.clamp(Math.round(meanNanos / PAGE_NANOS), PAGES_MIN, PAGES_MAX);
+  }
+
+  /** Whether a request was measured to take longer than copying the largest read. */
+  public boolean exceedsCopy() {
+    return samples >= SAMPLES_MIN && meanNanos >= COPY_NANOS;
   }
 
   /** Whether the device is short of requests, or has had too few reads to rule that out. */

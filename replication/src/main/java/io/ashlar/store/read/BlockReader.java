@@ -19,7 +19,8 @@ import java.util.Comparator;
 public final class BlockReader {
   /**
    * A run of at most so many blocks is joined with the next across one page, such as a batch
-   * header. For longer runs, copying the blocks together would cost more than another read.
+   * header. For longer runs, copying the blocks together would cost a fast disk more than another
+   * read.
    */
   private static final int SHORT_RUN_BLOCKS = 4;
 
@@ -67,7 +68,18 @@ public final class BlockReader {
       long[] places,
       int[] storedBytes,
       Runnable done) {
-    this(disk, pool, segments, places, storedBytes, 0, done);
+    this(disk, pool, segments, places, storedBytes, 0, SHORT_RUN_BLOCKS, done);
+  }
+
+  /** A reader for a disk that is short of requests, which reads across every batch header. */
+  static BlockReader acrossHeaders(
+      Disk disk,
+      PayloadPool pool,
+      Segments segments,
+      long[] places,
+      int[] storedBytes,
+      Runnable done) {
+    return new BlockReader(disk, pool, segments, places, storedBytes, 0, Integer.MAX_VALUE, done);
   }
 
   /** A reader for blocks that lie among dead ones, which trades bytes for requests. */
@@ -78,7 +90,8 @@ public final class BlockReader {
       long[] places,
       int[] storedBytes,
       Runnable done) {
-    return new BlockReader(disk, pool, segments, places, storedBytes, ALL_GAP_PAGES_MAX, done);
+    return new BlockReader(
+        disk, pool, segments, places, storedBytes, ALL_GAP_PAGES_MAX, SHORT_RUN_BLOCKS, done);
   }
 
   private BlockReader(
@@ -88,6 +101,7 @@ public final class BlockReader {
       long[] places,
       int[] storedBytes,
       int gapPages,
+      int shortRunBlocks,
       Runnable done) {
     this.disk = disk;
     this.segments = segments;
@@ -110,7 +124,7 @@ public final class BlockReader {
       long gap = page(i) - page(i - 1) - pages(i - 1); // -1 if packed blocks share a page
       joined[i] =
           gap >= -1
-              && gap <= Math.clamp(gapPagesLeft, run <= SHORT_RUN_BLOCKS ? 1 : 0, GAP_PAGES_MAX)
+              && gap <= Math.clamp(gapPagesLeft, run <= shortRunBlocks ? 1 : 0, GAP_PAGES_MAX)
               && segments.segmentOf(page(i)) == segments.segmentOf(page(i - 1));
       gaps |= joined[i] && gap > 0;
       gapPagesLeft -= joined[i] && gap > 0 ? gap : 0;

@@ -6,6 +6,7 @@ import io.ashlar.block.BlockSeal;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.segment.Segments;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -35,13 +36,42 @@ public final class VerifiedRead {
    */
   public VerifiedRead(
       Disk disk, PayloadPool pool, Segments segments, BlockRun run, long[] places, Done done) {
+    this(disk, pool, segments, run, places, false, done);
+  }
+
+  /**
+   * @param savesRequests whether a request costs the disk more than copying the blocks together
+   */
+  @Internal
+  public static VerifiedRead of(
+      Disk disk,
+      PayloadPool pool,
+      Segments segments,
+      BlockRun run,
+      long[] places,
+      boolean savesRequests,
+      Done done) {
+    return new VerifiedRead(disk, pool, segments, run, places, savesRequests, done);
+  }
+
+  private VerifiedRead(
+      Disk disk,
+      PayloadPool pool,
+      Segments segments,
+      BlockRun run,
+      long[] places,
+      boolean savesRequests,
+      Done done) {
     this.pool = pool;
     this.run = run;
     this.done = done;
     this.indexes = dataBlocks(run, places.length);
     int[] storedBytes = new int[places.length];
     Arrays.setAll(storedBytes, i -> run.storedBytes(indexes[i]));
-    this.reads = new BlockReader(disk, pool, segments, places, storedBytes, this::verify);
+    this.reads =
+        savesRequests
+            ? BlockReader.acrossHeaders(disk, pool, segments, places, storedBytes, this::verify)
+            : new BlockReader(disk, pool, segments, places, storedBytes, this::verify);
   }
 
   private static int[] dataBlocks(BlockRun run, int count) {

@@ -111,7 +111,7 @@ final class LargeTrials {
 
   private static void awaitDefragmentation(DevCluster cluster) throws InterruptedException {
     double before = -1;
-    for (int idle = 0; idle < IDLE_SECONDS_MAX; idle += SAMPLING_SECONDS) {
+    for (int idle = 0; idle < Testbed.SETUP_SECONDS; idle += SAMPLING_SECONDS) {
       Thread.sleep(SAMPLING_SECONDS * 1000L);
       double now =
           cluster.diskMetric(Testbed.CLIENT, "ashlar_disk_defragmented_blocks_total").orElse(0);
