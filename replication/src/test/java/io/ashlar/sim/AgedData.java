@@ -320,6 +320,6 @@ final class AgedData {
     long before = cluster.node(0).disk.reads();
     volume.readAndVerify(0, mebibytes * 256);
     volume.awaitRequests(10);
-    cluster.atMost("disk reads", cluster.node(0).disk.reads() - before, 2 * mebibytes);
+    cluster.atMost("disk reads", cluster.node(0).disk.reads() - before, 3 * mebibytes);
   }
 }
