@@ -111,7 +111,11 @@ public record LogAudit(FaultTimeline faults) {
           "RecoveryCatalogStale" ->
           !struck.isEmpty();
       case "disk_failed" -> struck.get(machine) == Effect.DISK_FAILURE;
-      case "DiskFailing", "VolumeReplicaMissing" -> struck.containsValue(Effect.DISK_FAILURE);
+      case "DiskFailing" -> struck.containsValue(Effect.DISK_FAILURE);
+      // After a power loss, a linked clone is incomplete while its source resyncs.
+      case "VolumeReplicaMissing" ->
+          struck.containsValue(Effect.DISK_FAILURE)
+              || (line.contains("its source's replica") && struck.containsValue(Effect.POWER_LOSS));
       case "LinkSlow" -> !struck.isEmpty() || faults.wasOverloaded(time);
       case "DiskSlow" -> struck.containsValue(Effect.STOP) || faults.wasOverloaded(time);
       case "DiskStalled", "StateDirectoryUnhealthy", "BackupTargetUnhealthy" ->
