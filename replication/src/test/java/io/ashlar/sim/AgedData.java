@@ -320,6 +320,7 @@ final class AgedData {
     long before = cluster.node(0).disk.reads();
     volume.readAndVerify(0, mebibytes * 256);
     volume.awaitRequests(10);
+    // The store gets reads of 512 KiB, and splits them at a segment end or a longer gap.
     cluster.atMost("disk reads", cluster.node(0).disk.reads() - before, 3 * mebibytes);
   }
 }
