@@ -163,7 +163,7 @@ abstract class KubernetesScenario {
   /** Nothing is left of the control plane or of any disk. */
   final void replaceCluster(String... options) throws Exception {
     String script = kube.top().resolve("sanity-tests/kubernetes/cluster").toString();
-    String image = kube.top().resolve("target/image/scenarios.tar").toString();
+    String image = System.getenv("ASHLAR_KUBERNETES_IMAGE");
     for (List<String> command :
         List.of(
             List.of(script, "down"),

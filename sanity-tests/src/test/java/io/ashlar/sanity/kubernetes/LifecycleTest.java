@@ -18,12 +18,20 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @NeedsMachines("powers nodes off")
 final class LifecycleTest extends KubernetesScenario {
+  private static final String HELM_UPGRADE =
+      "helm upgrade ashlar $ASHLAR_PACKAGES/$chart_file --reset-then-reuse-values --wait"
+          + " --timeout=10m";
+
   @TempDir Path folder;
   private Writer writer;
 
   @Test
   void dataOutlivesAnUpgradeANodeAndARestore() throws Exception {
     installLastRelease();
+    shell("tar -xzf $ASHLAR_PACKAGES/$tarball_file --strip-components=1");
+    if ("full".equals(System.getProperty("ashlar.length"))) {
+      upgradeAndRollBack();
+    }
     upgrade();
     String lost = loseNode();
     kube.machine("start", lost);
@@ -45,12 +53,34 @@ final class LifecycleTest extends KubernetesScenario {
     awaitState(writer.volume(), "Healthy");
   }
 
+  private void upgradeAndRollBack() throws Exception {
+    String pod = writer.pod();
+    String released = nodeImages();
+    shell(HELM_UPGRADE);
+    installation.awaitRollout();
+    await("the level soaks", () -> shell("kubectl ashlar cluster get").contains("soak time"));
+    assertThat(nodeImages()).isNotEqualTo(released);
+    verify(writer);
+
+    shell("helm rollback ashlar 1 --wait --timeout=10m");
+    installation.awaitRollout();
+    assertThat(nodeImages()).isEqualTo(released);
+    verify(writer);
+    assertThat(writer.pod()).isEqualTo(pod);
+    awaitState(writer.volume(), "Healthy");
+  }
+
+  private String nodeImages() throws Exception {
+    return kube.kubectl(
+        "get",
+        "pods",
+        "--selector=app.kubernetes.io/component=node",
+        "--output=jsonpath={.items[*].spec.containers[0].image}");
+  }
+
   private void upgrade() throws Exception {
     String pod = writer.pod();
-    shell("tar -xzf $ASHLAR_PACKAGES/$tarball_file --strip-components=1");
-    shell(
-        "helm upgrade ashlar $ASHLAR_PACKAGES/$chart_file --reset-then-reuse-values"
-            + " --set featureLevelSoak=0s --wait --timeout=10m");
+    shell(HELM_UPGRADE + " --set featureLevelSoak=0s");
     installation.awaitRollout();
     String risen = "%1$d of %1$d".formatted(FeatureLevel.SUPPORTED);
     await("the feature level has risen", () -> shell("kubectl ashlar cluster get").contains(risen));

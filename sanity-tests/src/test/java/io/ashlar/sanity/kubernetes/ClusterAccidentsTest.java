@@ -1,0 +1,90 @@
+package io.ashlar.sanity.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** The accidents that end the cluster. */
+@NeedsMachines("replaces the cluster")
+final class ClusterAccidentsTest extends AccidentScenario {
+  private static final String DATA_DIR = "/var/lib/ashlar";
+
+  @Test
+  void thePrintedCommandsBringTheDataBack() throws Exception {
+    terminal.run("ashlar cluster recovery-kit ashlar-kit.yaml");
+    terminal.run(
+        "kubectl get secret ashlar-cluster-key -o jsonpath='{.data.encryption-key}' | base64 -d >"
+            + " ashlar-cluster.key");
+    lostEtcd();
+    lostCluster();
+    assertEveryCommandRan();
+  }
+
+  private void lostEtcd() throws Exception {
+    ManualSection page = section("Lost etcd");
+    addOrder();
+    for (String node : Kube.NODES) {
+      kube.machine("poweroff", node);
+      Files.move(kube.onNode(node, DATA_DIR), offsite.resolve(node));
+    }
+    newCluster();
+    for (String node : Kube.NODES) {
+      try (var files = Files.list(offsite.resolve(node))) {
+        for (Path file : files.toList()) {
+          Files.move(file, kube.onNode(node, DATA_DIR).resolve(file.getFileName()));
+        }
+      }
+    }
+
+    restoreKey();
+    install();
+    addTarget();
+    assertThat(terminal.run(page.next("cluster recover"))).containsPattern("shop/data .* ready");
+    terminal.run(page.next("--yes"));
+    terminal.run(page.next("--manifests"));
+    terminal.run(page.next("create namespace"));
+    terminal.run(page.next("apply"));
+    applyShop();
+    assertShopHas(1001);
+    terminal.run("ashlar backup create tuesday --volume shop/data --target offsite");
+  }
+
+  private void lostCluster() throws Exception {
+    ManualSection page = section("A lost cluster").with("https://s3.example", endpoint());
+    newCluster();
+    install();
+    terminal.run(page.next("recovery-kit"));
+    String create = page.next("create namespace");
+    String restore = page.next("restore-namespace");
+    terminal.run(create);
+    terminal.run(restore);
+    applyShop();
+    assertShopHas(1001);
+
+    newCluster(); // and the kit is lost too
+    restoreKey();
+    install();
+    createBucketSecret();
+    terminal.run(page.next("target set"));
+    terminal.run(create);
+    terminal.run(restore);
+    applyShop();
+    assertShopHas(1001);
+    terminal.run(page.inline("ashlar backup target update offsite --read-only=false"));
+    terminal.run("ashlar backup create wednesday --volume shop/data --target offsite");
+  }
+
+  private void newCluster() throws Exception {
+    minio.stop();
+    replaceCluster();
+    startMinio();
+  }
+
+  private void restoreKey() throws Exception {
+    terminal.run(
+        "kubectl create secret generic ashlar-cluster-key"
+            + " --from-file=encryption-key=ashlar-cluster.key");
+  }
+}

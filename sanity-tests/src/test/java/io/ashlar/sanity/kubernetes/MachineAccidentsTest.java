@@ -1,0 +1,207 @@
+package io.ashlar.sanity.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.sanity.cluster.Commands;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The accidents in which a machine or a disk dies or fills up. */
+@NeedsMachines("powers nodes off")
+final class MachineAccidentsTest extends AccidentScenario {
+  private static final String NEW_DISK = "/dev/disk/by-id/nvme-example";
+  private static final String POOL_FILE = "/var/lib/ashlar/disk";
+
+  private final List<String> devices = new ArrayList<>();
+
+  @AfterEach
+  void detachDevices() throws Exception {
+    for (String device : devices) {
+      onHost("losetup", "--detach", device);
+    }
+  }
+
+  @Test
+  void thePrintedCommandsBringTheDataBack() throws Exception {
+    String spare = deadNode();
+    deadNodeWithGoodDisks(spare);
+    String node = copiesOfData().getFirst();
+    fullPool(node);
+    deadDisk(node);
+    assertEveryCommandRan();
+    closeShop();
+  }
+
+  /** Returns the node, which is off and erased. */
+  private String deadNode() throws Exception {
+    String node = nodeOfPod();
+    ManualSection page = section("A dead node").with("node1", node);
+    assertThat(copiesOfData()).contains(node);
+    addOrder();
+    kube.machine("poweroff", node);
+    await("the pod runs elsewhere", () -> !nodeOfPod().equals(node));
+    assertShopHas(1001);
+
+    assertThat(terminal.run(page.next("volume list"))).contains("shop/data");
+    terminal.run(page.next("delete node"));
+    await("the replica is rebuilt", () -> !ashlar("node", "list").contains(node));
+    awaitHealthy();
+    kube.machine("wipe", node);
+    return node;
+  }
+
+  private void deadNodeWithGoodDisks(String spare) throws Exception {
+    inShop("label", "pvc/data", "ashlar.io/replicas=0");
+    await("one replica is left", () -> copiesOfData().size() == 1);
+    String node = copiesOfData().getFirst();
+    ManualSection page =
+        section("A dead node with good disks").with("node1", node).with("node4", spare);
+    addOrder();
+    kube.machine("poweroff", node);
+
+    Files.createDirectories(kube.onNode(spare, POOL_FILE).getParent());
+    onHost("cp", kube.onNode(node, POOL_FILE).toString(), kube.onNode(spare, POOL_FILE).toString());
+    kube.machine("start", spare);
+    String adopt = page.next("node adopt");
+    await("status names the command", () -> status().contains(adopt));
+    terminal.run(adopt);
+    String status = page.next("status");
+    await("the volume recovers", () -> !terminal.run(status).contains("shop/data"));
+    assertShopHas(1002);
+
+    kube.kubectl("delete", "node", node);
+    kube.machine("wipe", node);
+    kube.machine("start", node);
+    installation.awaitReady();
+    inShop("label", "pvc/data", "ashlar.io/replicas=1", "--overwrite");
+    await("two replicas", () -> copiesOfData().size() == 2);
+    awaitHealthy();
+  }
+
+  private void fullPool(String node) throws Exception {
+    ManualSection page = section("A full pool").with("node1", node).with(NEW_DISK, newDevice());
+    startFiller(node);
+    assertThatThrownBy(() -> fill(2500)).hasMessageMatching("(?s).*(No space|Input/output).*");
+    await("status names the pool", () -> status().matches("(?is).*" + node + "[^\n]* full.*"));
+
+    terminal.run(page.next("node list"));
+    terminal.run(page.next("disk add"));
+    terminal.run(page.next("snapshot list"));
+    await("the filler writes again", () -> !fill(100).isEmpty());
+    assertShopHas(1002);
+    inShop("delete", "deployment/filler", "pvc/filler");
+    await("its volume is deleted", () -> !ashlar("volume", "list").contains("shop/filler"));
+  }
+
+  /** The disk that the full pool got. It first receives all of the node's data. */
+  private void deadDisk(String node) throws Exception {
+    String device = devices.getLast();
+    String id = diskId(node, device);
+    ashlar("disk", "drain", "--node", node, diskId(node, POOL_FILE));
+    assertThat(copiesOfData()).contains(node);
+    // A dead NVMe device has no capacity.
+    onHost("truncate", "--size=0", backingFile(0).toString());
+    onHost("losetup", "--set-capacity", device);
+    addOrder();
+    await("status names the disk", () -> status().contains(id));
+    ManualSection page =
+        section("A dead disk")
+            .with("node1", node)
+            .with(NEW_DISK, newDevice())
+            .with("c81e77a0943d6b15", id);
+
+    assertThat(terminal.run(page.next("disk list"))).containsPattern(id + ".*failed");
+    terminal.run(page.next("disk add"));
+    terminal.run(page.next("disk remove"));
+    awaitHealthy();
+    await("the finding ends", () -> !status().contains(id));
+    assertShopHas(1003);
+  }
+
+  private void startFiller(String node) throws Exception {
+    kube.apply(
+        claim("filler", "4Gi", "{ashlar.io/replicas: '0', ashlar.io/keep-deleted: '0'}")
+            + """
+            ---
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: filler, namespace: shop}
+            spec:
+              selector: {matchLabels: {app: filler}}
+              template:
+                metadata: {labels: {app: filler}}
+                spec:
+                  nodeSelector: {kubernetes.io/hostname: %s}
+                  terminationGracePeriodSeconds: 0
+                  containers:
+                    - name: filler
+                      image: busybox:stable
+                      command: [sleep, infinity]
+                      volumeMounts: [{name: data, mountPath: /data}]
+                  volumes: [{name: data, persistentVolumeClaim: {claimName: filler}}]
+            """
+                .formatted(node));
+    inShop("rollout", "status", "deployment/filler");
+  }
+
+  private String fill(int mebibytes) throws Exception {
+    return terminal.run(
+        "kubectl -n shop exec deployment/filler -- dd if=/dev/urandom of=/data/%1$d bs=1M count=%1$d oflag=direct conv=fsync"
+            .formatted(mebibytes));
+  }
+
+  private String newDevice() throws Exception {
+    String file = backingFile(devices.size()).toString();
+    onHost("truncate", "--size=2G", file);
+    devices.add(onHost("losetup", "--find", "--show", file));
+    return devices.getLast();
+  }
+
+  private Path backingFile(int index) {
+    return offsite.resolve("disk" + index);
+  }
+
+  private String diskId(String node, String path) throws Exception {
+    for (JsonNode disk :
+        new ObjectMapper()
+            .readTree(ashlar("disk", "list", "--node", node, "-o", "json"))
+            .findParents("path")) {
+      if (disk.path("path").asText().equals(path)) {
+        return disk.path("id").asText();
+      }
+    }
+    throw new AssertionError(node + " has no disk " + path);
+  }
+
+  private String nodeOfPod() throws Exception {
+    return inShop("get", "pod/web-0", "-o", "jsonpath={.spec.nodeName}");
+  }
+
+  private String dataVolume() throws Exception {
+    String name = inShop("get", "pvc/data", "-o", "jsonpath={.spec.volumeName}");
+    return kube.field("pv/" + name, ".spec.csi.volumeHandle");
+  }
+
+  private List<String> copiesOfData() throws Exception {
+    return volumes.nodesOfCopies(dataVolume());
+  }
+
+  private void awaitHealthy() throws Exception {
+    awaitState(dataVolume(), "Healthy");
+  }
+
+  private String status() throws Exception {
+    return ashlar("status");
+  }
+
+  private static String onHost(String... command) throws Exception {
+    return Commands.run(120, List.of(command));
+  }
+}
