@@ -46,7 +46,11 @@ public final class NodeExports implements Exports {
   @Override
   public List<String> names() {
     List<String> names = new ArrayList<>();
-    attachments.volumes().stream().sorted().forEach(volume -> names.add(volume.value()));
+    attachments.volumes().stream()
+        // A client that lists also opens each name, and fails at one that is refused.
+        .filter(volume -> attachments.export(volume).isPresent())
+        .sorted()
+        .forEach(volume -> names.add(volume.value()));
     replicas.all().stream()
         .flatMap(it -> it.replicas().volumes().stream())
         .distinct()

@@ -357,9 +357,16 @@ final class AttachmentsTest {
             task -> Thread.ofPlatform().start(task));
     while (!attached.isDone()) {
       assertThat(exportedBytes(exports)).isIn(Optional.empty(), Optional.of(VOLUME_BYTES));
+      assertThat(listedButRefused(exports)).isEmpty();
     }
     attached.join();
     assertThat(exportedBytes(exports)).contains(VOLUME_BYTES);
+    assertThat(node.onLoop(exports::names)).contains(VOLUME.value());
+  }
+
+  private List<String> listedButRefused(NodeExports exports) {
+    return node.onLoop(
+        () -> exports.names().stream().filter(name -> exports.open(name).isEmpty()).toList());
   }
 
   private Optional<Long> exportedBytes(NodeExports exports) {
