@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -75,14 +76,20 @@ public final class NodeLossDetector {
   private void observe() {
     Map<NodeId, Suspicion> suspected = new HashMap<>();
     Map<NodeId, NodeLoss> lost = new HashMap<>();
+    Set<NodeId> forgotten = nodes.disks().formerNodes();
     for (NodeStatus status : nodes.all()) {
       NodeId node = status.id();
+      forgotten.remove(node);
       if (nodes.silentFor(node).compareTo(SUSPECT_AFTER) > 0) {
         Suspicion suspicion = updated(node);
         suspected.put(node, suspicion);
         verdict(node, suspicion).ifPresent(loss -> lost.put(node, loss));
       }
     }
+    // An adoption forgets the node at the moment when its pods with a single replica can move.
+    forgotten.stream()
+        .filter(node -> machines.cached(node).filter(it -> !it.ready()).isPresent())
+        .forEach(node -> lost.put(node, NodeLoss.NOT_READY));
     suspicions = suspected;
     losses = clock.nanos() - holdUntilNanos < 0 ? Map.of() : lost;
   }

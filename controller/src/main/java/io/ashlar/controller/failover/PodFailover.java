@@ -1,6 +1,5 @@
 package io.ashlar.controller.failover;
 
-import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.orchestrator.Machines;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,11 +82,14 @@ public final class PodFailover {
                 !losses.containsKey(it.getKey())
                     && !blocked.anyOn(it.getKey())
                     && it.getValue().fencing().isEmpty());
-    for (NodeStatus status : cluster.nodes().all()) {
+    Set<NodeId> nodes = new LinkedHashSet<>();
+    cluster.nodes().all().forEach(status -> nodes.add(status.id()));
+    nodes.addAll(losses.keySet());
+    for (NodeId node : nodes) {
       try {
-        step(status.id(), Optional.ofNullable(losses.get(status.id())));
+        step(node, Optional.ofNullable(losses.get(node)));
       } catch (RuntimeException failed) {
-        log.warn("pod failover will be retried node={} error={}", status.id(), failed.toString());
+        log.warn("pod failover will be retried node={} error={}", node, failed.toString());
       }
     }
   }

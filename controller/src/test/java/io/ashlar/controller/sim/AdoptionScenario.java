@@ -162,6 +162,7 @@ final class AdoptionScenario {
       awaitAdvice(old, next, crashed);
     }
     awaitAdoption(old, next, /* automatic= */ deleted);
+    requirePodsMoved(old);
     if (returns) {
       requireStopped(old);
     }
@@ -333,6 +334,14 @@ final class AdoptionScenario {
     }
     Violation.require(command(old, next).isEmpty(), "a repeated command fails");
     world.count(automatic ? "automatic_adoptions" : "ordered_adoptions");
+  }
+
+  /** Nobody has to delete the old Node for that. */
+  private void requirePodsMoved(ModelNode old) {
+    for (int round = 0; world.claims.stream().anyMatch(it -> it.podNode == old); round++) {
+      Violation.require(round < 45, "a pod stays on node %s, whose disks were adopted", old.id);
+      timeline.run(Duration.ofSeconds(2));
+    }
   }
 
   /** The new node has current copies, and the old machine starts again with the originals. */

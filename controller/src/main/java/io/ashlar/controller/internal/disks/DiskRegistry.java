@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
@@ -137,6 +138,15 @@ public final class DiskRegistry {
                     .filter(it -> it.formerNodes().contains(node.value()))
                     .isPresent())
         .findFirst();
+  }
+
+  /** The nodes from which disks were adopted. From the cache. */
+  public Set<NodeId> formerNodes() {
+    return index.byNode.values().stream()
+        .flatMap(it -> it.disks().stream())
+        .flatMap(it -> it.formerNodes().stream())
+        .map(NodeId::new)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** The nodes that have registered again after their disks were adopted. From the cache. */
