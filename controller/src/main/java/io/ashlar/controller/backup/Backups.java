@@ -285,8 +285,8 @@ public record Backups(BackupContext context) {
             .map(BackupRecord::id)
             .toList();
     if (ids.size() > 1) {
-      throw new RefusedException(
-          Kind.CONFLICT, "backup name '%s' is ambiguous; use one of the ids %s", name, ids);
+      throw RefusedException.ambiguous(
+          "backup name '%s' is ambiguous; use one of the ids %s", name, ids);
     }
     return ids.stream().findFirst().orElseThrow(() -> gone(name));
   }

@@ -1,5 +1,7 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.model.internal.Internal;
+
 /**
  * An expected refusal on its way to the caller of the controller: what failed, why, what to do,
  * with the ids. The kinds are ours; only the status mapper knows how each is said in gRPC.
@@ -35,10 +37,27 @@ public final class RefusedException extends RuntimeException {
   }
 
   private final transient Kind kind;
+  private final boolean ambiguous;
 
   public RefusedException(Kind kind, String format, Object... arguments) {
-    super(format.formatted(arguments));
+    this(kind, false, format.formatted(arguments));
+  }
+
+  private RefusedException(Kind kind, boolean ambiguous, String message) {
+    super(message);
     this.kind = kind;
+    this.ambiguous = ambiguous;
+  }
+
+  /** A conflict in which a reference matches several objects, so that the caller has to choose. */
+  @Internal
+  public static RefusedException ambiguous(String format, Object... arguments) {
+    return new RefusedException(Kind.CONFLICT, true, format.formatted(arguments));
+  }
+
+  @Internal
+  public boolean isAmbiguous() {
+    return ambiguous;
   }
 
   public Kind kind() {

@@ -92,13 +92,10 @@ record NamespaceData(String namespace, BackupContext backups, Claims bindings) {
             .map(it -> it.id().value())
             .toList();
     if (matches.size() > 1) {
-      throw new RefusedException(
-          Kind.CONFLICT,
+      throw RefusedException.ambiguous(
           "the trash holds %d volumes of claim %s: use one of the ids %s, which are listed oldest"
               + " first",
-          matches.size(),
-          reference,
-          matches);
+          matches.size(), reference, matches);
     }
     return matches.stream().findFirst().orElseThrow(() -> TrashService.notFound(reference));
   }

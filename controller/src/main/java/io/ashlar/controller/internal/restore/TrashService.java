@@ -71,13 +71,10 @@ public final class TrashService {
             .map(VolumeRecord::id)
             .toList();
     if (matches.size() > 1) {
-      throw new RefusedException(
-          Kind.CONFLICT,
+      throw RefusedException.ambiguous(
           "the trash holds %d volumes of claim %s: use one of the ids %s, which are listed oldest"
               + " first",
-          matches.size(),
-          claim,
-          matches);
+          matches.size(), claim, matches);
     }
     return matches.stream().findFirst().flatMap(cluster::volume);
   }

@@ -345,11 +345,9 @@ public final class SnapshotService {
   private static Optional<TakenSnapshot> only(List<TakenSnapshot> named, String name) {
     if (named.size() > 1) {
       // Tenants choose names independently, and metadata recovery names snapshots by their numbers.
-      throw new RefusedException(
-          Kind.CONFLICT,
+      throw RefusedException.ambiguous(
           "several snapshots are named '%s': use an id, such as %s",
-          name,
-          named.stream().map(TakenSnapshot::id).collect(Collectors.joining(" or ")));
+          name, named.stream().map(TakenSnapshot::id).collect(Collectors.joining(" or ")));
     }
     return named.stream().findFirst();
   }

@@ -70,11 +70,8 @@ public final class VolumeLookup {
             .filter(this::isStillBound)
             .toList();
     if (matches.size() > 1) {
-      throw new RefusedException(
-          RefusedException.Kind.CONFLICT,
-          "claim %s is ambiguous; use one of the ids %s",
-          name,
-          matches);
+      throw RefusedException.ambiguous(
+          "claim %s is ambiguous; use one of the ids %s", name, matches);
     }
     return matches.stream().findFirst().flatMap(cluster::volume);
   }

@@ -114,8 +114,7 @@ public record HistoryResource(ApiServices api, Schedules schedules) implements R
             text, Instant.ofEpochMilli(api.cluster().platform().epochMillis()));
     ClaimHistory history = found.history;
     if (found.holder.isEmpty() && history.isForked()) {
-      throw new RefusedException(
-          RefusedException.Kind.CONFLICT,
+      throw RefusedException.ambiguous(
           "the claim's history has forked, so a time is ambiguous: list all its points, and choose"
               + " one");
     }

@@ -16,6 +16,7 @@ public final class Problems {
   private static final int BROKEN = 400;
   private static final int INTERNAL = 500;
   private static final int UNAVAILABLE = 503;
+  private static final String CHOOSE = "Repeat the request with the ID of the one that you mean.";
   private static final String LATER = "Try again later.";
 
   private Problems() {}
@@ -69,6 +70,8 @@ public final class Problems {
   static Problem of(String title, Exception cause) {
     return switch (cause) {
       case StaleException stale -> refusal(title, Kind.STALE, stale.getMessage(), stale.present);
+      case RefusedException refused when refused.isAmbiguous() ->
+          new Problem(409, "conflict", title, refused.getMessage(), CHOOSE, null);
       case RefusedException refused -> refusal(title, refused.kind(), refused.getMessage(), null);
       case IllegalArgumentException bad -> refusal(title, Kind.INVALID, bad.getMessage(), null);
       case UnreadableRecordException unreadable ->
