@@ -49,11 +49,7 @@ abstract class AccidentScenario extends KubernetesScenario {
   }
 
   final void install() throws Exception {
-    installation.install(
-        kube.top(),
-        NO_WARM_UP,
-        "pool.fileSize=2G,trash.keepDeleted=24h",
-        "storageClass.parameters.ashlar\\.io/encryption=true");
+    installation.install(kube.top(), NO_WARM_UP, "pool.fileSize=2G,trash.keepDeleted=24h");
     Database.loadImage(kube, offsite);
   }
 
@@ -97,7 +93,7 @@ abstract class AccidentScenario extends KubernetesScenario {
   /** The application's manifests. */
   final void applyShop() throws Exception {
     kube.apply(
-        claim("data", "1Gi", "{app: db}")
+        claim("data", "1Gi", "{app: db, ashlar.io/encryption: 'true'}")
             + """
             ---
             apiVersion: apps/v1
@@ -182,7 +178,7 @@ abstract class AccidentScenario extends KubernetesScenario {
   final void closeShop() throws Exception {
     deleteNamespace();
     await("the volumes are in the trash", () -> !ashlar("volume", "list").contains("shop/"));
-    ashlar("backup", "delete", "monday", "--yes");
+    ashlar("backup", "target", "delete", "offsite");
     ashlar("trash", "purge", "--all", "--snapshots", "--yes");
   }
 }

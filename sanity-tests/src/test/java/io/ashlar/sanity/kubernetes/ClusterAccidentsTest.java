@@ -20,6 +20,7 @@ final class ClusterAccidentsTest extends AccidentScenario {
     lostEtcd();
     lostCluster();
     assertEveryCommandRan();
+    closeShop();
   }
 
   private void lostEtcd() throws Exception {

@@ -1,6 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.time.Duration;
@@ -18,9 +19,9 @@ final class DataAccidentsTest extends AccidentScenario {
     terminal.run(start.next("status"));
     assertThat(terminal.run(start.next("volume history"))).contains("monday");
     deletedFile();
+    deletedClaim();
     droppedTable();
     ransomware();
-    deletedClaim();
     deletedNamespace();
     assertEveryCommandRan();
     closeShop();
@@ -118,7 +119,7 @@ final class DataAccidentsTest extends AccidentScenario {
     assertThat(terminal.run(page.inline("ashlar trash list"))).contains("shop/data");
     terminal.run(page.next("trash restore"));
     applyShop();
-    assertShopHas(1002);
+    assertShopHas(1001);
 
     inShop("delete", "statefulset/web", "pvc/data");
     applyShop(); // with an empty claim
@@ -131,11 +132,14 @@ final class DataAccidentsTest extends AccidentScenario {
     ManualSection page = section("A deleted namespace");
     addOrder();
     deleteNamespace();
+    // The replacements have left several volumes of the claim in the trash.
+    assertThatThrownBy(() -> terminal.run("ashlar trash restore shop/data"))
+        .hasMessageContainingAll("one of the ids", "Repeat the request with the ID");
 
     terminal.run(page.next("create namespace"));
     terminal.run(page.next("restore-namespace"));
     applyShop();
-    assertShopHas(1001);
+    assertShopHas(1002);
   }
 
   private String awaitSnapshot(String schedule) throws Exception {

@@ -33,8 +33,8 @@ final class MachineAccidentsTest extends AccidentScenario {
     String spare = deadNode();
     deadNodeWithGoodDisks(spare);
     String node = copiesOfData().getFirst();
-    fullPool(node);
     deadDisk(node);
+    fullPool(nodesOtherThan(node).getFirst());
     assertEveryCommandRan();
     closeShop();
   }
@@ -72,8 +72,8 @@ final class MachineAccidentsTest extends AccidentScenario {
     String adopt = page.next("node adopt");
     await("status names the command", () -> status().contains(adopt));
     terminal.run(adopt);
-    String status = page.next("status");
-    await("the volume recovers", () -> !terminal.run(status).contains("shop/data"));
+    await("the volume recovers", () -> status().startsWith("OK"));
+    terminal.run(page.next("status"));
     assertShopHas(1002);
 
     kube.kubectl("delete", "node", node);
@@ -88,21 +88,20 @@ final class MachineAccidentsTest extends AccidentScenario {
   private void fullPool(String node) throws Exception {
     ManualSection page = section("A full pool").with("node1", node).with(NEW_DISK, newDevice());
     startFiller(node);
-    assertThatThrownBy(() -> fill(2500)).hasMessageMatching("(?s).*(No space|Input/output).*");
+    assertThatThrownBy(() -> fill(2500)).hasMessageContaining("No space left");
     await("status names the pool", () -> status().matches("(?is).*" + node + "[^\n]* full.*"));
 
     terminal.run(page.next("node list"));
     terminal.run(page.next("disk add"));
     terminal.run(page.next("snapshot list"));
     await("the filler writes again", () -> !fill(100).isEmpty());
-    assertShopHas(1002);
-    inShop("delete", "deployment/filler", "pvc/filler");
-    await("its volume is deleted", () -> !ashlar("volume", "list").contains("shop/filler"));
+    assertShopHas(1003);
   }
 
-  /** The disk that the full pool got. It first receives all of the node's data. */
+  /** A file cannot be made to fail, so the node's data first moves to a device. */
   private void deadDisk(String node) throws Exception {
-    String device = devices.getLast();
+    String device = newDevice();
+    ashlar("disk", "add", "--node", node, device);
     String id = diskId(node, device);
     ashlar("disk", "drain", "--node", node, diskId(node, POOL_FILE));
     assertThat(copiesOfData()).contains(node);
@@ -152,14 +151,13 @@ final class MachineAccidentsTest extends AccidentScenario {
   }
 
   private String fill(int mebibytes) throws Exception {
-    return terminal.run(
-        "kubectl -n shop exec deployment/filler -- dd if=/dev/urandom of=/data/%1$d bs=1M count=%1$d oflag=direct conv=fsync"
-            .formatted(mebibytes));
+    String write = "dd if=/dev/urandom of=/data/%1$d bs=1M count=%1$d oflag=direct conv=fsync";
+    return inShop("exec", "deployment/filler", "--", "sh", "-c", write.formatted(mebibytes));
   }
 
   private String newDevice() throws Exception {
     String file = backingFile(devices.size()).toString();
-    onHost("truncate", "--size=2G", file);
+    onHost("truncate", "--size=6G", file);
     devices.add(onHost("losetup", "--find", "--show", file));
     return devices.getLast();
   }
@@ -185,8 +183,7 @@ final class MachineAccidentsTest extends AccidentScenario {
   }
 
   private String dataVolume() throws Exception {
-    String name = inShop("get", "pvc/data", "-o", "jsonpath={.spec.volumeName}");
-    return kube.field("pv/" + name, ".spec.csi.volumeHandle");
+    return inShop("get", "pvc/data", "-o", "jsonpath={.spec.volumeName}");
   }
 
   private List<String> copiesOfData() throws Exception {

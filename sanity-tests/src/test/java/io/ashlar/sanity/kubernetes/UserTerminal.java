@@ -9,10 +9,14 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** An admin's shell with the released kubectl plugin. It answers "yes" when a command asks. */
 final class UserTerminal {
   private static final String QUESTION = "(yes/no) ";
+
+  /** A progress line is drawn with line wrapping off, and erased. */
+  private static final Pattern PROGRESS = Pattern.compile("\\e\\[\\?7l.*?\\e\\[\\?7h|\\e\\[K");
 
   private final Path home;
 
@@ -45,7 +49,7 @@ final class UserTerminal {
     builder.environment().put("SHELL", "/bin/bash");
     builder.environment().put("NO_COLOR", "1");
     Process process = builder.start();
-    String output = converse(process).replace("\r\n", "\n").strip();
+    String output = PROGRESS.matcher(converse(process)).replaceAll("").replace("\r", "").strip();
     int status = process.waitFor();
     System.out.println("$ " + line + "\n" + output);
     if (status != 0) {
