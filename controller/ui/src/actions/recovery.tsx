@@ -155,7 +155,8 @@ export function RecoverRecords() {
       </Loaded>
       {found.some(({ claim }) => claim) && (
         <p>
-          If the claims are lost too, apply the output of <Command text="ashlar cluster recover --manifests" />
+          If the claims are lost too, create their namespaces and run{" "}
+          <Command text="ashlar cluster recover --manifests | kubectl apply --server-side --field-manager=ashlar -f -" />
         </p>
       )}
     </ActionDialog>
