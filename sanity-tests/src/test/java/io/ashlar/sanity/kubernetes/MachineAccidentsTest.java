@@ -87,6 +87,9 @@ final class MachineAccidentsTest extends AccidentScenario {
 
   private void fullPool(String node) throws Exception {
     ManualSection page = section("A full pool").with("node1", node).with(NEW_DISK, newDevice());
+    for (String other : nodesOtherThan(node)) {
+      ashlar("node", "cordon", other); // or the filler's replica would go to a larger pool
+    }
     startFiller(node);
     assertThatThrownBy(() -> fill(2500)).hasMessageContaining("No space left");
     await("status names the pool", () -> status().matches("(?is).*" + node + "[^\n]* full.*"));
