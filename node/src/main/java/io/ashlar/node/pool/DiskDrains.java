@@ -4,7 +4,9 @@ import io.ashlar.env.Timers;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.pool.DiskPool;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,8 @@ final class DiskDrains {
 
   /** Why each running drain is stalled; an empty string if it is not. */
   private final Map<Long, String> underWay = new HashMap<>();
+
+  private final Set<Long> watched = new HashSet<>();
 
   DiskDrains(DiskPool pool, Timers timers) {
     this.pool = pool;
@@ -46,6 +50,7 @@ final class DiskDrains {
     if (result == Result.OK) {
       underWay.remove(id);
       LOG.info("event=disk_drained disk={}", NodeDisk.name(id));
+      watch(id);
       return;
     }
     underWay.put(
@@ -54,6 +59,25 @@ final class DiskDrains {
             ? "the other disks lack the free space: grow or add a disk"
             : "a shard could not be moved; retrying");
     timers.after(RETRY_NANOS, () -> retry(id));
+  }
+
+  /** A drained disk gets shards again while its pool has no other, as after that one's failure. */
+  private void watch(long id) {
+    if (watched.add(id)) {
+      timers.after(RETRY_NANOS, () -> recheck(id));
+    }
+  }
+
+  private void recheck(long id) {
+    watched.remove(id);
+    if (!pool.isDraining(id)) {
+      return;
+    }
+    if (pool.isNeeded(id)) {
+      begin(id);
+    } else {
+      watch(id);
+    }
   }
 
   private void retry(long id) {

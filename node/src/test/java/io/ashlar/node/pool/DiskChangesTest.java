@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Disks that are files with holes, added, drained and removed while a volume is on them. */
@@ -148,6 +149,26 @@ final class DiskChangesTest extends NodeDisksFixture {
     try (Life life = new Life(first, second)) {
       assertThat(life.used()).containsExactly(second);
       assertThat(life.view(second).shards()).isEqualTo(4);
+    }
+  }
+
+  /** With no other disk, a pool uses drained ones. So it does after its new disk has failed. */
+  @Test
+  @Tag("slow")
+  void aDrainedDiskThatWasNeededAgainIsEmptiedAgain() throws Exception {
+    List<Path> drained = List.of(file("first"), file("second"));
+    try (Life life = new Life(drained.toArray(Path[]::new))) {
+      for (Path disk : drained) {
+        life.changes.drain(life.id(disk), true);
+        life.awaitState(disk, State.DRAINED);
+      }
+      life.fill();
+      Path third = file("third");
+      life.changes.add(third, 0, false);
+      for (Path disk : drained) {
+        life.awaitState(disk, State.DRAINED);
+      }
+      assertThat(life.view(third).shards()).isEqualTo(4);
     }
   }
 
