@@ -154,8 +154,10 @@ final class MachineAccidentsTest extends AccidentScenario {
   }
 
   private String fill(int mebibytes) throws Exception {
-    String write = "dd if=/dev/urandom of=/data/%1$d bs=1M count=%1$d oflag=direct conv=fsync";
-    return inShop("exec", "deployment/filler", "--", "sh", "-c", write.formatted(mebibytes));
+    String write =
+        "dd if=/dev/urandom of=/data/%1$d bs=1M count=%1$d oflag=direct conv=fsync"
+            .formatted(mebibytes);
+    return inShop("exec", "deployment/filler", "--", "sh", "-c", write);
   }
 
   private String newDevice() throws Exception {
