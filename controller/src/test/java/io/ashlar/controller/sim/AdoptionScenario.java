@@ -336,7 +336,7 @@ final class AdoptionScenario {
     world.count(automatic ? "automatic_adoptions" : "ordered_adoptions");
   }
 
-  /** Nobody has to delete the old Node for that. */
+  /** Pod failover must not depend on the deletion of the old Node. */
   private void requirePodsMoved(ModelNode old) {
     for (int round = 0; world.claims.stream().anyMatch(it -> it.podNode == old); round++) {
       Violation.require(round < 45, "a pod stays on node %s, whose disks were adopted", old.id);

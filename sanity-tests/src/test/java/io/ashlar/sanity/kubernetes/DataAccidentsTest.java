@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The accidents in which somebody deletes or overwrites data. */
+/** Recovery from deleted or overwritten data. */
 @NeedsMachines("runs MinIO in the cluster's network")
 final class DataAccidentsTest extends AccidentScenario {
   @Test

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.cluster.Report.say;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.sanity.cluster.Commands;
@@ -51,7 +52,7 @@ final class UserTerminal {
     Process process = builder.start();
     String output = PROGRESS.matcher(converse(process)).replaceAll("").replace("\r", "").strip();
     int status = process.waitFor();
-    System.out.println("$ " + line + "\n" + output);
+    say("$ " + line + "\n" + output);
     if (status != 0) {
       throw new IOException(line + " failed with " + status + ": " + output);
     }
