@@ -167,7 +167,10 @@ public interface ReplicaStore {
     return List.of();
   }
 
-  /** Makes everything applied before this call durable. Concurrent calls share syncs. */
+  /**
+   * Makes everything that this replica applied before this call durable. Concurrent calls share
+   * syncs.
+   */
   void sync(Callback done);
 
   /**

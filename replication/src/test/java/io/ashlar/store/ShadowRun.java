@@ -7,8 +7,6 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.VolumeId;
 import io.ashlar.sim.SimRng;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.TreeMap;
 
 /**
@@ -167,18 +165,14 @@ final class ShadowRun {
         });
   }
 
+  /** A sync promises nothing about the disk's other replicas (I35). */
   private void sync(ReplicaStore replica, ShadowModel model) {
-    List<ShadowModel.Mark> marks = new ArrayList<>();
-    List<ShadowModel> all = List.copyOf(models.values());
-    all.forEach(each -> marks.add(each.mark()));
+    ShadowModel.Mark mark = model.mark();
     replica.sync(
         result -> {
           assertThat(result).isEqualTo(ReplicaStore.Result.OK);
-          for (int i = 0; i < all.size(); i++) {
-            all.get(i).durable(marks.get(i));
-          }
+          model.durable(mark);
         });
-    assertThat(all).contains(model);
   }
 
   private void persist(String name, ReplicaStore replica) {
