@@ -3,8 +3,10 @@ package io.ashlar.sanity.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.Commands;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,21 +17,31 @@ final class PackagedChartTest {
 
   @Test
   void rendersLikeItsSourceWithAnImagePinnedByDigest() throws Exception {
-    assertThat(render(Inputs.path("chart")))
+    Path chart = Inputs.path("chart");
+    Path source = Inputs.path("top").resolve("deploy/helm/ashlar");
+    assertThat(render(chart))
         .contains("kind: CustomResourceDefinition", "image: " + IMAGE)
-        .isEqualTo(render(Inputs.path("top").resolve("deploy/helm/ashlar")));
+        .isEqualTo(render(source, "--set=image.architectures={" + packagedBeside(chart) + "}"));
   }
 
-  private static String render(Path chart) throws Exception {
-    return Commands.run(
-        60,
-        List.of(
+  /** The architectures that have an image among the packages. */
+  private static String packagedBeside(Path chart) {
+    String name = chart.getFileName().toString().replace(".tgz", "");
+    return Stream.of("amd64", "arm64")
+        .filter(each -> Files.exists(chart.resolveSibling(name + "-image-" + each + ".tar")))
+        .collect(Collectors.joining(","));
+  }
+
+  private static String render(Path chart, String... flags) throws Exception {
+    Stream<String> command =
+        Stream.of(
             Inputs.path("helm").toString(),
             "template",
             "ashlar",
             chart.toString(),
             "--include-crds",
             "--kube-version=1.32.0",
-            "--set=image.name=" + IMAGE));
+            "--set=image.name=" + IMAGE);
+    return Commands.run(60, Stream.concat(command, Stream.of(flags)).toList());
   }
 }
