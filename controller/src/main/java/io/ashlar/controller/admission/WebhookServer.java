@@ -56,7 +56,9 @@ public final class WebhookServer implements AutoCloseable {
       Consumer<String> evictions) {
     this.authority = authority;
     this.dnsName = dnsName;
-    tls.setKeyStore(newKeyStore());
+    KeyStore keys = newKeyStore();
+    tls.setKeyStore(keys);
+    tls.setTrustStore(keys); // for the warm-up, which is this server's own client
     tls.setKeyStorePassword(PASSWORD);
     server =
         GuardedHttp.on(
@@ -97,7 +99,11 @@ public final class WebhookServer implements AutoCloseable {
 
   /** Class loading for the first request can outlast the webhook's timeout. */
   private void warmUp(InetSocketAddress listen) {
-    String body = "{\"request\":{\"uid\":\"warm-up\"}}";
+    String body =
+        """
+        {"request": {"uid": "warm-up",
+          "object": {"spec": {"volumes": [{"persistentVolumeClaim": {"claimName": "warm-up"}}]}}}}
+        """;
     String request =
         "POST %s HTTP/1.0\r\nHost: %s\r\nContent-Length: %d\r\n\r\n%s"
             .formatted(PATH, dnsName, body.length(), body);

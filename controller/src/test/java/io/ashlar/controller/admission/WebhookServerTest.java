@@ -16,15 +16,19 @@ import java.security.KeyStore;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Test;
 
 final class WebhookServerTest implements PodAdmission.Claims {
   private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+  private final CompletableFuture<String> firstClaim = new CompletableFuture<>();
 
   @Override
   public Optional<List<String>> replicaNodes(String namespace, String claim) {
+    firstClaim.complete(claim);
     return Optional.of(List.of(namespace + "-" + claim));
   }
 
@@ -33,14 +37,24 @@ final class WebhookServerTest implements PodAdmission.Claims {
     return false;
   }
 
+  private WebhookServer start(String dnsName) {
+    return new WebhookServer(
+        new InetSocketAddress("127.0.0.1", 0),
+        authority,
+        dnsName,
+        new PodAdmission(this, new PluginNodes(List.of())));
+  }
+
+  @Test
+  void warmsUpWithAReviewOfItsOwn() throws Exception {
+    try (var _ = start("ashlar-pod-placement.ashlar.svc")) {
+      assertThat(firstClaim.get(60, TimeUnit.SECONDS)).isEqualTo("warm-up");
+    }
+  }
+
   @Test
   void patchesPodsWithARenewedCertificateAndRejectsOtherBodies() throws Exception {
-    try (WebhookServer server =
-        new WebhookServer(
-            new InetSocketAddress("127.0.0.1", 0),
-            authority,
-            "localhost",
-            new PodAdmission(this, new PluginNodes(List.of())))) {
+    try (WebhookServer server = start("localhost")) {
       server.renewCertificate();
       String review =
           """
