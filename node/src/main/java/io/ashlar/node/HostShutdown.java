@@ -34,8 +34,20 @@ final class HostShutdown {
    * @param run the host's /run
    */
   static boolean isUnderWay(Path run) {
-    return read(SYSTEM_STATE, run.resolve("systemd/private")).endsWith("\0stopping\0")
-        || read(PREPARING, run.resolve("dbus/system_bus_socket")).equals("\1b\0\0\1\0\0\0");
+    return isStopping(run) || isPreparing(run);
+  }
+
+  /** Whether a shutdown waits for an inhibitor, such as the kubelet, which therefore still runs. */
+  static boolean isDelayed(Path run) {
+    return isPreparing(run) && !isStopping(run);
+  }
+
+  private static boolean isStopping(Path run) {
+    return read(SYSTEM_STATE, run.resolve("systemd/private")).endsWith("\0stopping\0");
+  }
+
+  private static boolean isPreparing(Path run) {
+    return read(PREPARING, run.resolve("dbus/system_bus_socket")).equals("\1b\0\0\1\0\0\0");
   }
 
   private static String read(DbusProperty property, Path socket) {

@@ -24,6 +24,12 @@ final class NodeDaemon implements AutoCloseable {
   /** Short, because volumes wait for the next process. */
   private static final Duration LAST_REPORT_TIMEOUT = Duration.ofMillis(200);
 
+  /** Leaves half of a 10 s grace period for the rest of the stop. Emulated nodes need longer. */
+  private static final Duration UNSTAGE_TIMEOUT =
+      Duration.ofSeconds(Long.getLong("ashlar.unstageSeconds", 5));
+
+  private static final Path HOST_RUN = Path.of("/run");
+
   private static final String VERSION = "0.5.0";
 
   private final NodeResources node;
@@ -91,8 +97,12 @@ final class NodeDaemon implements AutoCloseable {
   @Override
   public void close() {
     LOG.info("event=stopping");
+    // The kubelet stops this daemon as soon as the volumes are unpublished, and unstages them next.
+    if (HostShutdown.isDelayed(HOST_RUN)) {
+      var _ = mounts.local.awaitUnstaged(UNSTAGE_TIMEOUT);
+    }
     endpoints.close();
-    if (HostShutdown.isUnderWay(Path.of("/run"))) {
+    if (HostShutdown.isUnderWay(HOST_RUN)) {
       devices.removeForHostShutdown();
     }
     mounts.close();

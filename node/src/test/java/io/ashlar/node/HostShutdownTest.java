@@ -15,10 +15,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class HostShutdownTest {
+  private static final String SYSTEMD = "systemd/private";
+  private static final String BUS = "dbus/system_bus_socket";
+
   @TempDir Path folder;
 
   private static byte[] message(int type, String text) {
@@ -34,38 +40,62 @@ final class HostShutdownTest {
     return out.put(new byte[] {8, 1, 'g', 0, 1, 'v', 0, 0, 1, 'b', 0, 0}).putInt(value).array();
   }
 
-  private boolean isUnderWay(byte[]... replies) throws Exception {
-    return isUnderWay(
-        "systemd/private", HostShutdown.SYSTEM_STATE.request().limit(), "SystemState\0", replies);
-  }
-
-  /** The replies are sent once so many bytes have followed the authentication. */
-  private boolean isUnderWay(String name, int requestBytes, String requestEnd, byte[]... replies)
-      throws Exception {
+  private ServerSocketChannel listen(String name) throws Exception {
     Path socket = folder.resolve(name);
     Files.createDirectories(socket.getParent());
     Files.deleteIfExists(socket);
-    try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-      server.bind(UnixDomainSocketAddress.of(socket));
-      FutureTask<Boolean> query = new FutureTask<>(() -> HostShutdown.isUnderWay(folder));
-      Thread.startVirtualThread(query);
-      try (SocketChannel client = server.accept()) {
-        InputStream in = Channels.newInputStream(client);
-        assertThat(in.readNBytes(26))
-            .asString(US_ASCII)
-            .isEqualTo("\0AUTH EXTERNAL 30\r\nBEGIN\r\n");
-        client.write(US_ASCII.encode("OK 0123\r\n"));
-        assertThat(in.readNBytes(requestBytes)).asString(US_ASCII).endsWith(requestEnd);
-        for (byte[] reply : replies) {
-          client.write(ByteBuffer.wrap(reply));
-        }
-        if (name.startsWith("dbus")) {
-          assertThat(in.readAllBytes())
-              .asString(US_ASCII)
-              .contains("Hello")
-              .endsWith("PreparingForShutdown\0");
-        }
-      }
+    return ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+        .bind(UnixDomainSocketAddress.of(socket));
+  }
+
+  private FutureTask<Boolean> ask(Predicate<Path> question) {
+    FutureTask<Boolean> query = new FutureTask<>(() -> question.test(folder));
+    Thread.startVirtualThread(query);
+    return query;
+  }
+
+  /** The replies are sent once so many bytes have followed the authentication. */
+  private static void answer(
+      SocketChannel client, int requestBytes, String requestEnd, byte[]... replies)
+      throws Exception {
+    InputStream in = Channels.newInputStream(client);
+    assertThat(in.readNBytes(26)).asString(US_ASCII).isEqualTo("\0AUTH EXTERNAL 30\r\nBEGIN\r\n");
+    client.write(US_ASCII.encode("OK 0123\r\n"));
+    assertThat(in.readNBytes(requestBytes)).asString(US_ASCII).endsWith(requestEnd);
+    for (byte[] reply : replies) {
+      client.write(ByteBuffer.wrap(reply));
+    }
+  }
+
+  private static void answerAsSystemd(ServerSocketChannel server, byte[]... replies)
+      throws Exception {
+    try (SocketChannel client = server.accept()) {
+      answer(client, HostShutdown.SYSTEM_STATE.request().limit(), "SystemState\0", replies);
+    }
+  }
+
+  private static void answerAsBus(ServerSocketChannel server, byte[]... replies) throws Exception {
+    try (SocketChannel client = server.accept()) {
+      answer(client, 1, "l", replies);
+      assertThat(Channels.newInputStream(client).readAllBytes())
+          .asString(US_ASCII)
+          .contains("Hello")
+          .endsWith("PreparingForShutdown\0");
+    }
+  }
+
+  private boolean isUnderWay(byte[]... replies) throws Exception {
+    try (ServerSocketChannel systemd = listen(SYSTEMD)) {
+      FutureTask<Boolean> query = ask(HostShutdown::isUnderWay);
+      answerAsSystemd(systemd, replies);
+      return query.get();
+    }
+  }
+
+  private boolean askBus(Predicate<Path> question, byte[]... replies) throws Exception {
+    try (ServerSocketChannel bus = listen(BUS)) {
+      FutureTask<Boolean> query = ask(question);
+      answerAsBus(bus, replies);
       return query.get();
     }
   }
@@ -80,9 +110,22 @@ final class HostShutdownTest {
 
   @Test
   void aShutdownThatLogindDelaysIsOneToo() throws Exception {
-    String bus = "dbus/system_bus_socket";
-    assertThat(isUnderWay(bus, 1, "l", message(2, ":1.7"), message(4, ":1.7"), flag(1))).isTrue();
-    assertThat(isUnderWay(bus, 1, "l", message(2, ":1.7"), flag(0))).isFalse();
+    byte[] hello = message(2, ":1.7");
+    assertThat(askBus(HostShutdown::isUnderWay, hello, message(4, ":1.7"), flag(1))).isTrue();
+    assertThat(askBus(HostShutdown::isUnderWay, hello, flag(0))).isFalse();
+    assertThat(askBus(HostShutdown::isDelayed, hello, flag(0))).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"running, true", "stopping, false"})
+  void aShutdownIsDelayedUntilSystemdStops(String state, boolean delayed) throws Exception {
+    try (ServerSocketChannel bus = listen(BUS);
+        ServerSocketChannel systemd = listen(SYSTEMD)) {
+      FutureTask<Boolean> query = ask(HostShutdown::isDelayed);
+      answerAsBus(bus, message(2, ":1.7"), flag(1));
+      answerAsSystemd(systemd, message(2, state));
+      assertThat(query.get()).isEqualTo(delayed);
+    }
   }
 
   @Test

@@ -26,6 +26,7 @@ import io.ashlar.csi.v1.Topology;
 import io.ashlar.csi.v1.VolumeHealth;
 import io.ashlar.internal.labels.NodeLabel;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.Mounter;
@@ -59,6 +60,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
       List.of(RPC.Type.VOLUME_CONDITION, RPC.Type.GET_VOLUME_HEALTH);
 
   private final CsiNodeOptions options;
+  private final StageRecords records;
   private final Staging staging;
   private final Publishing publishing;
   private final Measuring measuring;
@@ -77,7 +79,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     Mounter mounter = new Mounter(MOUNT_LIMIT);
     FileSystems fileSystems = new FileSystems(TOOL_LIMIT);
     MountInspector inspector = new MountInspector(attacher, mounts);
-    StageRecords records = new StageRecords(options.deviceDir());
+    this.records = new StageRecords(options.deviceDir());
     this.options = options;
     this.staging = new Staging(attacher, mounts, mounter, fileSystems, options.fileSystem());
     this.publishing =
@@ -132,6 +134,12 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
    */
   public Map<VolumeId, String> deadMounts() {
     return monitor.deadTargets();
+  }
+
+  /** Blocks until no volume is staged. Returns false if some still are after the timeout. */
+  @Internal
+  public boolean awaitUnstaged(Duration timeout) {
+    return UnstageWait.await(records, timeout);
   }
 
   /** Runs or joins the operation and answers. */

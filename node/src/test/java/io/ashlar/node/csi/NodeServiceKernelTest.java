@@ -53,6 +53,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -136,6 +137,20 @@ final class NodeServiceKernelTest {
     assertThat(written.getUsedBytes() + written.getAvailableBytes()).isBetween(45 * MIB, 64 * MIB);
     assertThat(written.getUsedInodes()).isEqualTo(empty.getUsedInodes() + 1);
     assertThat(stats.measure(Set.of("vol-2")).getFileSystemsMap()).isEmpty();
+  }
+
+  @Test
+  void aShutdownWaitsUntilTheVolumeIsUnstaged() throws Exception {
+    assertThat(service.awaitUnstaged(Duration.ZERO)).isTrue();
+    node.nodeStageVolume(stage(mount("ext4", Mode.SINGLE_NODE_WRITER)));
+    FutureTask<Boolean> waiting = new FutureTask<>(() -> service.awaitUnstaged(LIMIT));
+    Thread.startVirtualThread(waiting);
+    assertThat(service.awaitUnstaged(Duration.ofMillis(300))).isFalse();
+    assertThat(waiting).isNotDone();
+
+    unstage();
+
+    assertThat(waiting.get()).isTrue();
   }
 
   private Path staging() {
