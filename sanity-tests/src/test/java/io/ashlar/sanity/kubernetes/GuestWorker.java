@@ -14,12 +14,15 @@ import java.util.Map;
 record GuestWorker(Kube kube) {
   static final String NAME = "worker3";
 
-  /** Compiling is slow under emulation, and cached adapters are code for another processor. */
+  /**
+   * Compiling and stopping pods are slow under emulation, and cached adapters are code for another
+   * processor.
+   */
   static final Map<String, String> JVM_SETTINGS =
       Map.of(
           "_JAVA_OPTIONS",
           "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:+UnlockDiagnosticVMOptions"
-              + " -XX:-AOTAdapterCaching");
+              + " -XX:-AOTAdapterCaching -Dashlar.unstageSeconds=150");
 
   private static final long BOOT_SECONDS = 200;
 
@@ -72,7 +75,10 @@ record GuestWorker(Kube kube) {
     int shown = console().length();
     // Stopping pods saturates the one emulated processor, of which all pods get 28% by default.
     // The daemon's heartbeats then time out for so long that the node is fenced as lost.
-    run("systemctl set-property --runtime system.slice CPUWeight=10");
+    run("systemctl set-property --runtime system.slice CPUWeight=25");
+    // containerd starts a task's deletion anew after 10 s, and the kubelet waits only two minutes
+    // for the unmounts that follow.
+    run("systemctl set-property --runtime containerd.service CPUWeight=400");
     run(
         "systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1 systemctl "
             + (graceful ? "reboot" : "start reboot.target --job-mode=replace-irreversibly"));
