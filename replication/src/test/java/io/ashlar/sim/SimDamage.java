@@ -59,17 +59,22 @@ final class SimDamage {
     return struck;
   }
 
+  /** Damage stays on the disks when an adoption gives their node another id. */
+  private boolean isAt(Damaged damaged, SimNode node) {
+    return cluster.node(damaged.node).id().equals(node.id());
+  }
+
   /** Its blocks are nobody's any more. */
   void replicaDeleted(SimNode node) {
-    outstanding.removeIf(it -> it.node.equals(node.id()));
-    movedBad.removeIf(it -> it.node.equals(node.id()));
+    outstanding.removeIf(it -> isAt(it, node));
+    movedBad.removeIf(it -> isAt(it, node));
   }
 
   /** Whether this node's copy of the block is damaged, or, in this version, was moved as such. */
   boolean isOn(SimNode node, long block, long version) {
     return Stream.concat(
             outstanding.stream(), movedBad.stream().filter(it -> it.version == version))
-        .anyMatch(it -> it.node.equals(node.id()) && it.block == block);
+        .anyMatch(it -> isAt(it, node) && it.block == block);
   }
 
   /**
@@ -153,7 +158,7 @@ final class SimDamage {
   }
 
   private boolean mayStrike(SimNode node) {
-    boolean elsewhere = outstanding.stream().anyMatch(it -> !it.node.equals(node.id()));
+    boolean elsewhere = outstanding.stream().anyMatch(it -> !isAt(it, node));
     Membership membership = cluster.records().view().membership();
     boolean member = membership.memberOn(node.id()).filter(Member::inSync).isPresent();
     return node.up() && !elsewhere && member && !isOnlyCopy(node);
