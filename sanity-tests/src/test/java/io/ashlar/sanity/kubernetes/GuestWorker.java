@@ -76,7 +76,7 @@ record GuestWorker(Kube kube) {
     // Stopping pods saturates the one emulated processor, of which all pods get 28% by default.
     // The daemon's heartbeats then time out for so long that the node is fenced as lost.
     run("systemctl set-property --runtime system.slice CPUWeight=25");
-    // containerd starts a task's deletion anew after 10 s, and the kubelet waits only two minutes
+    // containerd retries a task deletion that times out (10 s). The kubelet waits only two minutes
     // for the unmounts that follow.
     run("systemctl set-property --runtime containerd.service CPUWeight=400");
     run(
