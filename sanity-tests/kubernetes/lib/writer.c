@@ -16,6 +16,7 @@
 enum { RECORD_BYTES = 4096, WORDS = RECORD_BYTES / 8, SLOTS = 1024, PAUSE_MICROS = 2000 };
 
 static uint64_t record[WORDS] __attribute__((aligned(RECORD_BYTES)));
+static uint64_t slots[SLOTS][WORDS] __attribute__((aligned(RECORD_BYTES)));
 
 static uint64_t word(uint64_t number, int i) {
   uint64_t mixed = (number * 512 + i) * 0x9E3779B97F4A7C15u;
@@ -31,21 +32,32 @@ static void end(int signal) {
   _exit(0);
 }
 
-/* The number of the whole record in this slot, 0 if there is none. */
-static uint64_t read_slot(int fd, int slot) {
-  ssize_t got = pread(fd, record, RECORD_BYTES, (off_t)slot * RECORD_BYTES);
-  if (got < 0) {
-    fail("read");
+/* One read for each slot would take minutes on an emulated node. Slots beyond the end of a file stay zero. */
+static void read_slots(int fd) {
+  for (size_t done = 0; done < sizeof slots;) {
+    ssize_t got = pread(fd, (char *)slots + done, sizeof slots - done, (off_t)done);
+    if (got < 0) {
+      fail("read");
+    }
+    if (got == 0 || got % RECORD_BYTES != 0) {
+      return;
+    }
+    done += (size_t)got;
   }
-  if (got != RECORD_BYTES || record[0] % SLOTS != (uint64_t)slot) {
+}
+
+/* The number of the whole record in this slot, 0 if there is none. */
+static uint64_t number_in(int slot) {
+  const uint64_t *words = slots[slot];
+  if (words[0] % SLOTS != (uint64_t)slot) {
     return 0;
   }
   for (int i = 1; i < WORDS; i++) {
-    if (record[i] != word(record[0], i)) {
+    if (words[i] != word(words[0], i)) {
       return 0;
     }
   }
-  return record[0];
+  return words[0];
 }
 
 static void run(int fd, const char *acks_path) {
@@ -56,7 +68,7 @@ static void run(int fd, const char *acks_path) {
   const char *pause = getenv("PAUSE_MICROS");
   uint64_t number = 0;
   for (int slot = 0; slot < SLOTS; slot++) {
-    uint64_t found = read_slot(fd, slot);
+    uint64_t found = number_in(slot);
     number = found > number ? found : number;
   }
   for (;;) {
@@ -91,11 +103,12 @@ int main(int argc, char **argv) {
   if (fd < 0) {
     fail(argv[2]);
   }
+  read_slots(fd);
   if (running) {
     run(fd, argv[3]);
   }
   for (int slot = 0; slot < SLOTS; slot++) {
-    uint64_t found = read_slot(fd, slot);
+    uint64_t found = number_in(slot);
     if (found != 0) {
       printf("%llu\n", (unsigned long long)found);
     }
