@@ -73,7 +73,7 @@ record GuestWorker(Kube kube) {
   String reboot(boolean graceful) throws Exception {
     String before = bootId();
     int shown = console().length();
-    // Stopping pods saturates the emulated processors, of which all pods get 28% by default.
+    // Stopping pods saturates the emulated processors, of which pods get under half by default.
     // The daemon's heartbeats then time out for so long that the node is fenced as lost.
     run("systemctl set-property --runtime system.slice CPUWeight=25");
     // containerd retries a task deletion that times out (10 s). The kubelet waits only two minutes
