@@ -52,6 +52,8 @@ final class BackupToolTest extends BlockScenario {
       try {
         assertThat(client.delta(base, target)).containsExactly(mebibyte(1), mebibyte(4));
       } finally {
+        // Until its heartbeat times out, the node still counts as reachable.
+        site.awaitField("/nodes/" + holder, "reachable", "false");
         site.cluster.act("start", holder);
         site.awaitField("/nodes/" + holder, "reachable", "true");
       }
