@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 
 /** What happens to the daemon and the mounts of a real node that stays up. */
 final class RealNodeTest extends RealNodeWriters {
+  private static final String WORKING_SET_MILLIS = "/sys/kernel/mm/lru_gen/min_ttl_ms";
+
   @Test
   @Order(1)
   void memoryPressureAfterTheInstallationSparesTheDaemon() throws Exception {
@@ -19,7 +21,11 @@ final class RealNodeTest extends RealNodeWriters {
                 "cat /sys/fs/cgroup$(cut -d: -f3 /proc/" + daemon + "/cgroup)/memory.oom.group"))
         .isEqualTo("1");
 
+    // With the multi-gen LRU, an emulated kernel can evict and reread program text for minutes
+    // without calling the OOM killer. Its thrashing prevention calls the killer in that state.
+    guest.run("echo 30000 >" + WORKING_SET_MILLIS);
     assertThat(guest.run("tail /dev/zero || dmesg | grep 'Killed process'")).contains("(tail)");
+    guest.run("echo 0 >" + WORKING_SET_MILLIS);
 
     assertThat(kube.daemonPid(GuestWorker.NAME)).isEqualTo(daemon);
     guest.copyStartUpCache();
