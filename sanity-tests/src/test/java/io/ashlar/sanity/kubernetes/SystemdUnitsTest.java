@@ -43,6 +43,8 @@ final class SystemdUnitsTest extends KubernetesScenario {
             "Unmounted mnt-data.mount", "Stopping ashlar-node", "Stopped ashlar-node")
         .doesNotContain("I/O error");
     awaitNode();
+    // The node daemon starts without a controller, so it can be ready first.
+    awaitLogLine("ashlar-controller", "controller ready");
     mount();
     assertThat(guest.run("cksum </mnt/data/file")).isEqualTo(unsynced);
     guest.requireSoundKernel();
@@ -82,9 +84,11 @@ final class SystemdUnitsTest extends KubernetesScenario {
   }
 
   private void awaitNode() throws Exception {
-    await(
-        "the node has started",
-        () -> guest.run("journalctl -b -u ashlar-node").contains("event=ready"));
+    awaitLogLine("ashlar-node", "event=ready");
+  }
+
+  private void awaitLogLine(String unit, String text) throws Exception {
+    await(unit + " has started", () -> guest.run("journalctl -b -u " + unit).contains(text));
   }
 
   private void mount() throws Exception {
