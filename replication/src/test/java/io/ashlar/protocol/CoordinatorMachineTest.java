@@ -115,6 +115,27 @@ final class CoordinatorMachineTest {
   }
 
   @Test
+  void aSlowMemberIsComparedAgainWhenAnotherJoins() {
+    ScriptedCluster cluster = ScriptedCluster.serving(3);
+    cluster.member(3).disappear();
+    cluster.blame(3);
+    var _ = cluster.write(0);
+    cluster.passUntil(it -> it.membership().inSyncCount() == 2);
+    writeWithLateMembers(cluster, List.of(cluster.member(2)));
+
+    cluster.member(3).reappear();
+    cluster.blame();
+    cluster.pass(5_000);
+    writeWithLateMembers(cluster, List.of(cluster.member(2), cluster.member(3)));
+    assertThat(cluster.membership().inSync()).as("both are slow").containsExactly(1L, 2L, 3L);
+
+    for (int window = 0; window < 2; window++) {
+      writeWithLateMembers(cluster, List.of(cluster.member(2)));
+    }
+    assertThat(cluster.membership().inSync()).as("one is slow").containsExactly(1L, 3L);
+  }
+
+  @Test
   void aMemberThatIsAloneInItsDiskClassMayBeSlow() {
     ScriptedCluster cluster =
         new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
@@ -149,15 +170,18 @@ final class CoordinatorMachineTest {
 
   /** The last one answers after 150 ms, for as long as it takes to judge it. */
   private static void writeWithALateMember(ScriptedCluster cluster) {
-    ScriptedMember late = cluster.member(cluster.membership().members().size());
-    late.keepBack(Write.class);
+    writeWithLateMembers(cluster, List.of(cluster.member(cluster.membership().members().size())));
+  }
+
+  private static void writeWithLateMembers(ScriptedCluster cluster, List<ScriptedMember> late) {
+    late.forEach(member -> member.keepBack(Write.class));
     for (int i = 0; i < 75; i++) {
       CompletableFuture<Status> write = cluster.write(i);
       cluster.pass(150);
-      late.answerKeptBack();
+      late.forEach(ScriptedMember::answerKeptBack);
       assertThat(write).isCompletedWithValue(Status.OK);
     }
-    late.keepBack(message -> false);
+    late.forEach(member -> member.keepBack(message -> false));
     cluster.pass(100);
   }
 

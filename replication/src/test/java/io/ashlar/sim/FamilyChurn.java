@@ -38,9 +38,6 @@ final class FamilyChurn {
     home = cluster.node(0);
     target = cluster.node(1);
     peers = rng.oneIn(4) ? List.of(home, cluster.node(2)) : List.of(home);
-    if (peers.size() > 1) {
-      cluster.skewNanosMax = 0; // or one remote replica is evicted for being slower than the other
-    }
   }
 
   void run() {

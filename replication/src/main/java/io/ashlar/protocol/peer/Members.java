@@ -145,8 +145,14 @@ public final class Members {
         add(member, now);
       } else {
         boolean left = known.member().inSync() && !member.inSync();
+        boolean joined = !known.member().inSync() && member.inSync();
         boolean moved = !known.member().node().equals(member.node());
         known.update(member, now);
+        if (joined) {
+          // Lag is relative to the in-sync set. The new member may be just as slow, and the two
+          // would then take turns to evict each other.
+          byReplica.values().forEach(link -> link.latency().restartWindows());
+        }
         if (moved) {
           // The former node may still respond, from a disk that the record no longer means.
           disconnect(known, now);

@@ -71,6 +71,11 @@ public final class SlowReplicaDetector {
       backoff = again ? Math.min(2 * backoff, BACKOFF_MAX) : BACKOFF_MIN;
       backoffUntil = now + backoff;
     }
+    restartWindows();
+  }
+
+  /** Discards the measurements so far, and their verdict. */
+  void restartWindows() {
     writes.reset();
     flushes.reset();
   }
