@@ -8,6 +8,8 @@ import io.ashlar.sanity.cluster.DevCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class NodeMemoryTest {
   private static final Path TOP = Path.of(System.getProperty("ashlar.top"));
   private static final String NODE = "node1";
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String EVERY_ROOT =
       "for i in $(seq 0 4 4092); do echo \"%s -q -P %d ${i}G 4k\"; done | qemu-io -f raw -t none"
           + " $1";
@@ -67,8 +70,9 @@ final class NodeMemoryTest {
   }
 
   private static void await(String what, Callable<Boolean> condition) throws Exception {
-    for (int tries = 0; !condition.call(); tries++) {
-      assertThat(tries).as(what).isLessThan(400);
+    Instant deadline = Instant.now().plus(TIMEOUT);
+    while (!condition.call()) {
+      assertThat(Instant.now()).as(what).isBefore(deadline);
       Thread.sleep(300);
     }
   }
@@ -168,8 +172,7 @@ final class NodeMemoryTest {
     assertThat(api("/status")).contains("NodeMemoryLow", "has 128 MiB; set node.heap");
 
     int starts = log("event=ready").size();
-    cluster.act("hang", NODE);
-    cluster.act("kill", NODE);
+    cluster.act("hang", NODE, "restart");
     await("a slow start answers", () -> probe("/healthz?starting=ok").contains("starting\n200"));
     assertThat(probe("/readyz")).contains("503");
     cluster.act("mend", NODE);
