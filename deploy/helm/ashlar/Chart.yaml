@@ -8,5 +8,5 @@ appVersion: 0.5.0
 kubeVersion: ">=1.32.0-0"
 annotations:
   # The highest feature level of this release's daemons.
-  ashlar.io/supported-feature-level: "5"
+  ashlar.io/supported-feature-level: "6"
 keywords: [storage, csi, block, replication]
