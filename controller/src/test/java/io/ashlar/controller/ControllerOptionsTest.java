@@ -3,6 +3,7 @@ package io.ashlar.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.model.FeatureLevel;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -24,7 +25,9 @@ final class ControllerOptionsTest {
                 + " replaceGrace=PT10M, callWait=PT30S], space=SpacePolicy[overProvisioning=10,"
                 + " reservePercent=5], api=ApiConfig[socket=/var/lib/ashlar/controller/api.sock,"
                 + " remote=Optional.empty], keyFile=Optional.empty,"
-                + " automation=Automation[maxFeatureLevel=5, podFailover=true,"
+                + " automation=Automation[maxFeatureLevel="
+                + FeatureLevel.SUPPORTED
+                + ", podFailover=true,"
                 + " drainGuardTemplate=Optional.empty, rebalance=true, featureLevelSoak=PT0S,"
                 + " keepDeleted=PT0S],"
                 + " integrations=Integrations[clusterKeySecret=Optional.empty,"

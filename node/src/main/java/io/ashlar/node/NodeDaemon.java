@@ -30,7 +30,7 @@ final class NodeDaemon implements AutoCloseable {
 
   private static final Path HOST_RUN = Path.of("/run");
 
-  private static final String VERSION = "0.5.0";
+  private static final String VERSION = "0.6.0";
 
   private final NodeResources node;
   private final ClusterConnections cluster;
