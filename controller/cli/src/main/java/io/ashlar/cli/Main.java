@@ -3,6 +3,8 @@ package io.ashlar.cli;
 import io.ashlar.cli.internal.Program;
 import io.ashlar.cli.internal.command.FailureHandler;
 import io.ashlar.cli.internal.command.ListVerb;
+import io.ashlar.cli.internal.command.NamespaceScope;
+import io.ashlar.cli.internal.command.StandardStreams;
 import io.ashlar.cli.internal.command.backup.BackupCommands;
 import io.ashlar.cli.internal.command.cluster.ClusterCommands;
 import io.ashlar.cli.internal.command.diagnostics.EventsCommand;
@@ -40,6 +42,7 @@ import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
 
 /** Entry point of the command line. */
 @Command(
@@ -81,7 +84,7 @@ import picocli.CommandLine.Model.OptionSpec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:success",
-      "1:failure; the message gives the reason and remedy",
+      "1:failure; the message gives the reason",
       "2:invalid usage",
       "3:not found",
       "4:no controller responds",
@@ -112,7 +115,13 @@ public final class Main {
     CommandLine root = CommandTree.of(Main.class, needed, Main::configure);
     return root.setCommandName(Program.name())
         .setExecutionExceptionHandler(new FailureHandler())
-        .setParameterExceptionHandler(new UsageErrors());
+        .setParameterExceptionHandler(new UsageErrors())
+        .setExecutionStrategy(Main::execute);
+  }
+
+  private static int execute(ParseResult parsed) {
+    StandardStreams.check(parsed.asCommandLineList().getLast());
+    return new CommandLine.RunLast().execute(parsed);
   }
 
   private static void configure(CommandLine command) {
@@ -131,6 +140,7 @@ public final class Main {
           .getCommandSpec()
           .addOption(OptionSpec.builder("-A", "--all-namespaces").hidden(true).build());
     }
+    NamespaceScope.addTo(command.getCommandSpec());
     ParameterHelp.addTo(command);
     if (command.getCommand() instanceof VolumeRewind) {
       VolumeRewind.takeOverAs(command.getCommandSpec());

@@ -110,9 +110,7 @@ final class MainTest {
       assertThat(server.requests()).hasSize(2);
     }
     // One replica is half of the bar, and a quarter of the other an eighth.
-    assertThat(error.toString())
-        .contains(
-            "[##################............] 1 of 2 replicas in sync, 3 MiB left, about 3 s");
+    assertThat(error.toString()).contains("1 of 2 replicas in sync, 3 MiB left, about 3 s");
   }
 
   @Test

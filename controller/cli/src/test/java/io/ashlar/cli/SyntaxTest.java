@@ -70,6 +70,11 @@ final class SyntaxTest {
           get volumes -n shop -l app=db, volume list -n shop -l app=db
           -n shop get volume db, volume get -n shop db
           get -ojson nodes -A, node list -ojson -A
+          get volume/plain, volume get plain
+          describe volumes/shop/data, volume get shop/data
+          get target/s3, backup target get s3
+          delete snapshot/a -o json snapshots/b, snapshot delete a -o json b
+          volume get node/data, volume get node/data
           get targets, backup target list
           get trash, trash list
           get events -f, events -f
@@ -126,7 +131,12 @@ final class SyntaxTest {
           volume create x --size 1G --compression lz4, compression=VALUE
           volume set x --replicas 2, replicas=VALUE
           volume set x --replicas=2, replicas=VALUE
-          volume delete db -n shop, NAMESPACE/CLAIM
+          volume create db --size 1G -n shop, NAMESPACE/CLAIM
+          node list -n shop, not work by namespace
+          get volumes --sort-by=.name, jq
+          delete volume a --ignore-not-found, exit code 3
+          cordon node1, ashlar node cordon NODE
+          delete volume/a snapshot/b, one kind of object
           volume get a b, unexpected argument 'b'
           volume list -o jsonpath={.items}, jq
           backup ls, backup list

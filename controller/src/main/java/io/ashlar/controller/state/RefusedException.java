@@ -38,6 +38,7 @@ public final class RefusedException extends RuntimeException {
 
   private final transient Kind kind;
   private final boolean ambiguous;
+  private String remedy = "";
 
   public RefusedException(Kind kind, String format, Object... arguments) {
     this(kind, false, format.formatted(arguments));
@@ -58,6 +59,19 @@ public final class RefusedException extends RuntimeException {
   @Internal
   public boolean isAmbiguous() {
     return ambiguous;
+  }
+
+  /** Adds advice for the API's callers that fits this refusal, and that its message lacks. */
+  @Internal
+  public RefusedException withRemedy(String advice) {
+    remedy = advice;
+    return this;
+  }
+
+  /** May be empty. */
+  @Internal
+  public String remedy() {
+    return remedy;
   }
 
   public Kind kind() {

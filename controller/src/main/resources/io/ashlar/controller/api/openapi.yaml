@@ -55,5 +55,5 @@ components:
             unreachable, store, http, internal]
         title: {type: string, description: What failed.}
         detail: {type: string, description: Why.}
-        remedy: {type: string, description: What to do.}
+        remedy: {type: string, description: What to do. Empty if the detail says it or no advice fits.}
         present: {type: object, description: "With the code stale: the object as it is now."}

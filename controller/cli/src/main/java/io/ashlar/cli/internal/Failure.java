@@ -18,6 +18,12 @@ public final class Failure extends Exception {
     this.remedy = remedy;
   }
 
+  /** For an error that no advice fits, or whose message has it. */
+  public Failure(int exitCode, String message) {
+    this(exitCode, message, "");
+  }
+
+  /** May be empty. */
   public String remedy() {
     return remedy;
   }

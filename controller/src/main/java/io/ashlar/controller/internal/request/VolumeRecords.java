@@ -149,6 +149,7 @@ public final class VolumeRecords {
   }
 
   public static RefusedException notFound(String volume) {
-    return new RefusedException(Kind.NOT_FOUND, "volume '%s' does not exist", volume);
+    return new RefusedException(Kind.NOT_FOUND, "volume '%s' does not exist", volume)
+        .withRemedy("See 'ashlar volume list'. A claim is written NAMESPACE/NAME.");
   }
 }

@@ -63,11 +63,12 @@ public record DataAccess(Optional<ClaimObjects> claims) {
     String owner = backup.volume().namespace();
     if (!owner.isEmpty() && !owner.equals(namespace) && !target.allowCrossNamespaceRestore()) {
       throw new RefusedException(
-          Kind.FORBIDDEN,
-          "backup %s belongs to another namespace than '%s', and its target does not set"
-              + " allowCrossNamespaceRestore",
-          backup.id(),
-          namespace);
+              Kind.FORBIDDEN,
+              "backup %s belongs to another namespace than '%s', and its target does not set"
+                  + " allowCrossNamespaceRestore",
+              backup.id(),
+              namespace)
+          .withRemedy("Restore it into its own namespace, or ask an administrator to set that.");
     }
   }
 

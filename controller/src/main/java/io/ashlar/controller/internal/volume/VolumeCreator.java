@@ -247,15 +247,17 @@ final class VolumeCreator {
       // The provisioner retries RESOURCE_EXHAUSTED only after a minute.
       boolean temporary = plan.chosen().size() + plan.unreachable() >= needed;
       throw new RefusedException(
-          temporary ? Kind.UNREACHABLE : Kind.EXHAUSTED,
-          "volume '%s' with %d replicas and failure mode %s needs %d nodes, %d can take a replica;"
-              + " %s",
-          spec.name(),
-          spec.replicas(),
-          spec.failureMode().text(),
-          needed,
-          plan.chosen().size(),
-          plan.reasons());
+              temporary ? Kind.UNREACHABLE : Kind.EXHAUSTED,
+              "volume '%s' with %d replicas and failure mode %s needs %d nodes, %d can take a"
+                  + " replica; %s",
+              spec.name(),
+              spec.replicas(),
+              spec.failureMode().text(),
+              needed,
+              plan.chosen().size(),
+              plan.reasons())
+          .withRemedy(
+              temporary ? "" : "Add nodes or disks, or request less space or fewer replicas.");
     }
     List<Member> members = plan.chosen().stream().map(cluster::newMember).toList();
     VolumeRecord blank =
@@ -363,7 +365,8 @@ final class VolumeCreator {
 
   private static RefusedException differs(String name, String what) {
     return new RefusedException(
-        Kind.CONFLICT, "volume '%s' already exists and differs in %s", name, what);
+            Kind.CONFLICT, "volume '%s' already exists and differs in %s", name, what)
+        .withRemedy("Use another name, or the existing volume's properties.");
   }
 
   private VolumeRecord awaitCreation(String key, VolumeRecord volume, Deadline deadline) {

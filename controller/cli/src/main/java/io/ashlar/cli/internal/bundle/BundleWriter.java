@@ -3,12 +3,9 @@ package io.ashlar.cli.internal.bundle;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.ashlar.cli.internal.Failure;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +22,8 @@ final class BundleWriter implements AutoCloseable {
   private final ZipOutputStream zip;
   private final List<String> errors = new ArrayList<>();
 
-  BundleWriter(Path file) throws IOException {
-    Files.createFile(
-        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(file)));
+  BundleWriter(OutputStream out) {
+    zip = new ZipOutputStream(out);
   }
 
   /** Returns the content; a missing node if the source failed. */

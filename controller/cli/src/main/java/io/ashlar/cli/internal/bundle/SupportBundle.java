@@ -9,9 +9,13 @@ import io.ashlar.cli.internal.client.binding.Urls;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Snapshot;
 import io.ashlar.cli.internal.client.generated.Volume;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,7 +27,14 @@ import java.util.Optional;
 public record SupportBundle(Api api, int logLines) {
   /** Returns whether every item could be collected. */
   public boolean writeTo(Path file) throws IOException, InterruptedException {
-    try (BundleWriter bundle = new BundleWriter(file)) {
+    Files.createFile(
+        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    return writeTo(new BufferedOutputStream(Files.newOutputStream(file)));
+  }
+
+  /** Closes the stream. */
+  public boolean writeTo(OutputStream out) throws IOException, InterruptedException {
+    try (BundleWriter bundle = new BundleWriter(out)) {
       bundle.text("version.txt", () -> Program.version() + "\n");
       addState(bundle);
       Optional<Kubernetes> kubernetes = api.kubernetes();

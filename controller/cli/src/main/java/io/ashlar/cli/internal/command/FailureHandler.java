@@ -17,7 +17,9 @@ public final class FailureHandler implements IExecutionExceptionHandler {
     return switch (thrown) {
       case Failure failure -> {
         error.println("ashlar: " + Terminal.printable(failure.getMessage()));
-        error.println(failure.remedy());
+        if (!failure.remedy().isEmpty()) {
+          error.println(failure.remedy());
+        }
         yield failure.exitCode();
       }
       case IllegalArgumentException invalid -> {

@@ -58,7 +58,9 @@ public abstract class ListVerb<T extends ApiObject> extends Verb {
   @Override
   protected final void run(Api api) throws Failure, InterruptedException {
     ItemList<T> list = fetch(api);
-    if (format().isText() && !noHeaders) {
+    if (format().isText() && list.items().isEmpty() && !watches()) {
+      noteEmptyList();
+    } else if (format().isText() && !noHeaders) {
       out().println(view(api).table(list.items()).lines().findFirst().orElseThrow());
     }
     printRows(view(api), list, _ -> true);

@@ -65,7 +65,6 @@ public record OperationWait(Api api, PrintWriter notes) {
         ExitCodes.FAILED,
         Terminal.printable(
             "operation %s on %s did not succeed: %s"
-                .formatted(operation.id(), OperationView.names(operation.volumes()), reason)),
-        "Resolve this, and start it again.");
+                .formatted(operation.id(), OperationView.names(operation.volumes()), reason)));
   }
 }

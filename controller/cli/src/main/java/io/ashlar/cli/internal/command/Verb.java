@@ -6,6 +6,7 @@ import io.ashlar.cli.internal.client.binding.ApiObject;
 import io.ashlar.cli.internal.client.binding.Document;
 import io.ashlar.cli.internal.client.binding.ItemList;
 import io.ashlar.cli.internal.view.Format;
+import io.ashlar.cli.internal.view.Terminal;
 import io.ashlar.cli.internal.view.View;
 import io.ashlar.model.Durations;
 import java.io.PrintWriter;
@@ -45,6 +46,7 @@ public abstract class Verb implements Callable<Integer> {
   public final Integer call() throws Failure, InterruptedException {
     Duration limit = timeout();
     try (Api api = new Api(server.address(), server.connect(), limit)) {
+      NamespaceScope.apply(api, spec);
       run(api);
       return 0;
     } finally {
@@ -89,10 +91,25 @@ public abstract class Verb implements Callable<Integer> {
   }
 
   protected final <T extends ApiObject> void printList(ItemList<T> list, View<T> view) {
-    out().print(format.render(list, () -> view.table(list.items())));
+    out().print(format.render(list, () -> table(list.items(), view)));
   }
 
   protected final <T extends ApiObject> void printList(List<T> objects, View<T> view) {
-    out().print(format.render(Document.listOf(objects), () -> view.table(objects)));
+    out().print(format.render(Document.listOf(objects), () -> table(objects, view)));
+  }
+
+  /** Like kubectl, has no header without rows, and says so on standard error. */
+  protected final <T extends ApiObject> String table(List<T> objects, View<T> view) {
+    if (objects.isEmpty()) {
+      noteEmptyList();
+      return "";
+    }
+    return view.table(objects);
+  }
+
+  final void noteEmptyList() {
+    String namespace = Terminal.printable(NamespaceScope.of(spec));
+    notes()
+        .println("None found" + (namespace.isEmpty() ? "." : " in namespace " + namespace + "."));
   }
 }

@@ -64,6 +64,6 @@ public final class OperationView implements View<Operation> {
       return "-";
     }
     double fraction = (double) operation.doneBytes() / operation.totalBytes();
-    return "%s %d%%".formatted(ProgressLine.bar(fraction), (int) (100 * fraction));
+    return ProgressLine.withBar(fraction, (int) (100 * fraction) + "%");
   }
 }

@@ -12,6 +12,7 @@ public final class ProgressLine implements AutoCloseable {
 
   private final PrintWriter out;
   private final LongSupplier nanos;
+  private final long createdNanos;
   private final boolean terminal = Terminal.console().isPresent();
   private String shown = "";
   private String latest = "";
@@ -26,11 +27,16 @@ public final class ProgressLine implements AutoCloseable {
   public ProgressLine(PrintWriter out, LongSupplier nanos) {
     this.nanos = nanos;
     this.out = out;
+    this.createdNanos = nanos.getAsLong();
   }
 
-  static String bar(double fraction) {
+  /** Puts a bar before the text, on a terminal only. */
+  static String withBar(double fraction, String text) {
+    if (Terminal.console().isEmpty()) {
+      return text;
+    }
     int filled = (int) (BAR_CHARACTERS * Math.clamp(fraction, 0, 1));
-    return "[" + "#".repeat(filled) + ".".repeat(BAR_CHARACTERS - filled) + "]";
+    return "[" + "#".repeat(filled) + ".".repeat(BAR_CHARACTERS - filled) + "] " + text;
   }
 
   static String time(long seconds) {
@@ -55,12 +61,9 @@ public final class ProgressLine implements AutoCloseable {
   public void transfer(String label, long doneBytes, long totalBytes, long movedBytes) {
     double rate = rate(movedBytes);
     String line =
-        "%s %s %s of %s"
-            .formatted(
-                bar((double) doneBytes / Math.max(1, totalBytes)),
-                label,
-                Sizes.text(doneBytes),
-                Sizes.text(totalBytes));
+        withBar(
+            (double) doneBytes / Math.max(1, totalBytes),
+            "%s %s of %s".formatted(label, Sizes.text(doneBytes), Sizes.text(totalBytes)));
     show(
         line
             + (rate > 0 ? ", " + Sizes.text((long) rate) + "/s" : "")
@@ -69,14 +72,17 @@ public final class ProgressLine implements AutoCloseable {
 
   /** Progress in items, with the time left. */
   public void count(String label, long done, long total) {
-    show(
-        "%s %d of %d %s%s"
-            .formatted(
-                bar((double) done / Math.max(1, total)),
-                done,
-                total,
-                label,
-                eta(total - done, rate(done))));
+    tally(
+        withBar(
+            (double) done / Math.max(1, total),
+            "%d of %d %s%s".formatted(done, total, label, eta(total - done, rate(done)))));
+  }
+
+  /** Shows a counter. Without a terminal, work that ends quickly prints none. */
+  public void tally(String line) {
+    if (terminal || nanos.getAsLong() - createdNanos > LOG_INTERVAL.toNanos()) {
+      show(line);
+    }
   }
 
   private double rate(long done) {

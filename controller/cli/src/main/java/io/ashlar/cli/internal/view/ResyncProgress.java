@@ -30,9 +30,9 @@ public final class ResyncProgress {
       secondsLeft = Math.max(secondsLeft, resync.secondsLeft());
     }
     String line =
-        "%s %d of %d replicas in sync"
-            .formatted(
-                ProgressLine.bar(done / replicas.desired()), replicas.inSync(), replicas.desired());
+        ProgressLine.withBar(
+            done / replicas.desired(),
+            "%d of %d replicas in sync".formatted(replicas.inSync(), replicas.desired()));
     return leftBytes == 0 ? line : line + remainder(leftBytes, rate, secondsLeft);
   }
 

@@ -32,34 +32,26 @@ public final class Problems {
     }
   }
 
+  /**
+   * @param remedy empty unless it fits every refusal of the kind
+   */
   private record Meaning(int status, String remedy) {}
 
   private static Meaning meaning(Kind kind) {
     return switch (kind) {
-      case INVALID -> new Meaning(400, "Correct the request; see --help or /api/v1/openapi.json.");
+      case INVALID, SIZE, NO_KEY -> new Meaning(400, "");
       case BAD_TOKEN -> new Meaning(400, "Restart the listing without 'after'.");
-      case SIZE -> new Meaning(400, "Choose a different size.");
       case FORBIDDEN ->
           new Meaning(
               403,
               "Use a token with that role. On Kubernetes, bind the ClusterRole ashlar-viewer or"
                   + " ashlar-admin to the user. Rights on a namespace's claims suffice to view,"
                   + " snapshot, rewind and restore its volumes.");
-      case NO_KEY ->
-          new Meaning(
-              400,
-              "On Kubernetes, check the Secret ashlar-cluster-key and that 'ashlar cluster get'"
-                  + " shows feature level 2. Elsewhere, start controllers and nodes with"
-                  + " --encryption-key-file.");
-      case NOT_FOUND ->
-          new Meaning(
-              404, "Check the name against the listing. A claim is written NAMESPACE/NAME.");
-      case CONFLICT -> new Meaning(409, "Use another name, or the existing object's properties.");
-      case WRONG_STATE -> new Meaning(409, "Resolve this, then try again.");
+      case NOT_FOUND -> new Meaning(404, "");
+      case CONFLICT, WRONG_STATE -> new Meaning(409, "");
       case IN_PROGRESS -> new Meaning(409, "Repeat the request to keep waiting.");
       case STALE -> new Meaning(412, "Review the current object and retry with its revision.");
-      case EXHAUSTED ->
-          new Meaning(507, "Add nodes or disks, or request less space or fewer replicas.");
+      case EXHAUSTED -> new Meaning(507, "");
       case UNREACHABLE -> new Meaning(UNAVAILABLE, LATER);
     };
   }
@@ -69,11 +61,13 @@ public final class Problems {
    */
   static Problem of(String title, Exception cause) {
     return switch (cause) {
-      case StaleException stale -> refusal(title, Kind.STALE, stale.getMessage(), stale.present);
+      case StaleException stale ->
+          refusal(title, Kind.STALE, stale.getMessage(), "", stale.present);
       case RefusedException refused when refused.isAmbiguous() ->
           new Problem(409, "conflict", title, refused.getMessage(), CHOOSE, null);
-      case RefusedException refused -> refusal(title, refused.kind(), refused.getMessage(), null);
-      case IllegalArgumentException bad -> refusal(title, Kind.INVALID, bad.getMessage(), null);
+      case RefusedException refused ->
+          refusal(title, refused.kind(), refused.getMessage(), refused.remedy(), null);
+      case IllegalArgumentException bad -> refusal(title, Kind.INVALID, bad.getMessage(), "", null);
       case UnreadableRecordException unreadable ->
           new Problem(
               UNAVAILABLE,
@@ -95,7 +89,7 @@ public final class Problems {
               http.getMessage(),
               http.getStatus() == 401
                   ? "Sign in again, or check --token-file."
-                  : meaning(Kind.INVALID).remedy,
+                  : "/api/v1/openapi.json describes the valid requests.",
               null);
       // The client has usually disconnected.
       case IOException broken ->
@@ -108,9 +102,11 @@ public final class Problems {
     };
   }
 
-  private static Problem refusal(String title, Kind kind, String detail, Object present) {
+  private static Problem refusal(
+      String title, Kind kind, String detail, String remedy, Object present) {
     Meaning meaning = meaning(kind);
     String code = kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    return new Problem(meaning.status, code, title, detail, meaning.remedy, present);
+    return new Problem(
+        meaning.status, code, title, detail, remedy.isEmpty() ? meaning.remedy : remedy, present);
   }
 }

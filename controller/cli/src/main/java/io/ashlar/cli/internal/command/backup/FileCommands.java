@@ -5,10 +5,14 @@ import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.generated.Backup;
 import io.ashlar.cli.internal.client.generated.FileContent;
+import io.ashlar.cli.internal.client.generated.FileInfo;
 import io.ashlar.cli.internal.client.generated.FileRead;
 import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.Snapshot;
 import io.ashlar.cli.internal.command.FileAccess;
+import io.ashlar.cli.internal.command.PodPaths;
 import io.ashlar.cli.internal.command.RemoteFiles;
+import io.ashlar.cli.internal.command.StandardStreams;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.FileView;
 import io.ashlar.cli.internal.view.ProgressLine;
@@ -55,14 +59,22 @@ final class FileCommands {
 
     @Mixin private FileAccess access;
 
-    final String sourceId(Api api) throws Failure, InterruptedException {
-      return snapshot
-          ? api.call(Operations.getSnapshot(source)).id()
-          : findBackup(api, source).id();
+    /** The backup or snapshot. */
+    record Source(String id, RemoteFiles files, PodPaths paths) {}
+
+    final Source open(Api api) throws Failure, InterruptedException {
+      if (snapshot) {
+        Snapshot found = api.call(Operations.getSnapshot(source));
+        return open(api, found.id(), found.volumeName());
+      }
+      Backup found = findBackup(api, source);
+      // The claim may have another volume by now.
+      return open(api, found.id(), found.namespace() + "/" + found.claim());
     }
 
-    final RemoteFiles open(Api api, String id) {
-      return access.open(api, id, snapshot, timeout());
+    private Source open(Api api, String id, String volume) {
+      RemoteFiles files = access.open(api, id, snapshot, timeout());
+      return new Source(id, files, new PodPaths(api, volume, List.of(files), notes()));
     }
   }
 
@@ -74,23 +86,23 @@ final class FileCommands {
         "Example: ashlar backup ls monday /uploads"
       })
   static final class Ls extends FileVerb {
-    @Parameters(
-        index = "1",
-        arity = "0..1",
-        paramLabel = "PATH",
-        description = "From the root of the volume.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "PATH", description = PodPaths.HELP)
     private String path = "/";
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      RemoteFiles files = open(api, sourceId(api));
+      Source source = open(api);
+      List<FileInfo> files = source.paths().use(path, it -> list(source.files(), it));
+      printList(files, new FileView());
+    }
+
+    private static List<FileInfo> list(RemoteFiles files, String path)
+        throws Failure, InterruptedException {
       String encoded = RawPaths.encode(path);
       FileContent found = files.read(FileRead.builder().path(encoded));
-      printList(
-          found.file().type().equals("directory")
-              ? files.entries(encoded, found)
-              : List.of(found.file()),
-          new FileView());
+      return found.file().type().equals("directory")
+          ? files.entries(encoded, found)
+          : List.of(found.file());
     }
   }
 
@@ -103,7 +115,7 @@ final class FileCommands {
         "Example: ashlar backup cp monday /uploads/report.pdf ."
       })
   static final class Cp extends FileVerb {
-    @Parameters(index = "1", paramLabel = "PATH", description = "From the root of the volume.")
+    @Parameters(index = "1", paramLabel = "PATH", description = PodPaths.HELP)
     private String path;
 
     @Parameters(
@@ -114,14 +126,19 @@ final class FileCommands {
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
+      Source source = open(api);
+      var _ = source.paths().use(path, it -> copy(source, it));
+    }
+
+    private Path copy(Source source, String path) throws Failure, InterruptedException {
       try (ProgressLine progress = new ProgressLine(notes())) {
-        String id = sourceId(api);
-        FileDownload download = new FileDownload(open(api, id), progress, notes());
-        if (destination.toString().equals("-")) {
+        FileDownload download = new FileDownload(source.files(), progress, notes());
+        if (StandardStreams.isNamedBy(destination)) {
           download.toStream(RawPaths.encode(path), new FileOutputStream(FileDescriptor.out));
         } else {
-          download.to(id, RawPaths.encode(path), destination);
+          download.to(source.id(), RawPaths.encode(path), destination);
         }
+        return destination;
       } catch (FileAlreadyExistsException exists) {
         throw new Failure(
             ExitCodes.FAILED, exists.getFile() + " exists", "Name another destination.");

@@ -16,6 +16,7 @@ import io.ashlar.cli.internal.client.generated.StandbyPromotion;
 import io.ashlar.cli.internal.command.ClaimFilter;
 import io.ashlar.cli.internal.command.JobVerb;
 import io.ashlar.cli.internal.command.ListVerb;
+import io.ashlar.cli.internal.command.NamespaceScope;
 import io.ashlar.cli.internal.command.RepeatGuard;
 import io.ashlar.cli.internal.command.VolumeParameters;
 import io.ashlar.cli.internal.view.JobProgress;
@@ -84,7 +85,7 @@ final class RestoreCommands {
         "Example: ashlar backup restore monday --claim shop/data",
         "Example: ashlar backup restore monday data-restored replicas=1"
       })
-  static final class Create extends RestoreVerb {
+  static final class Create extends RestoreVerb implements NamespaceScope.CreatesVolume {
     @Parameters(index = "0", paramLabel = "BACKUP", description = "Its name or id.")
     private String backup;
 

@@ -8,6 +8,7 @@ import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.generated.KeyCopy;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.command.ConnectionOptions;
+import io.ashlar.cli.internal.command.StandardStreams;
 import io.ashlar.cli.internal.kit.KitCheck;
 import io.ashlar.cli.internal.kit.KitRestore;
 import io.ashlar.cli.internal.kit.RecoveryKit;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Spec;
 final class ClusterRecoveryKit implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-  @Parameters(paramLabel = "FILE", description = "The kit. When writing, - is standard output.")
+  @Parameters(paramLabel = "FILE", description = "The kit, or - for standard input or output.")
   private Path file;
 
   @Option(
@@ -89,12 +90,12 @@ final class ClusterRecoveryKit implements Callable<Integer> {
         !(check || restore) || keySecrets.isEmpty(),
         "--key-secret applies only when writing a kit");
     if (check) {
-      check(RecoveryKit.read(file));
+      check(read());
       return 0;
     }
     try (Api api = connect()) {
       if (restore) {
-        new KitRestore(RecoveryKit.read(file), api, this::say).run(Optional.ofNullable(folder));
+        new KitRestore(read(), api, this::say).run(Optional.ofNullable(folder));
       } else {
         write(RecoveryKit.collect(api, keySecrets));
       }
@@ -102,12 +103,16 @@ final class ClusterRecoveryKit implements Callable<Integer> {
     return 0;
   }
 
+  private RecoveryKit read() throws Failure {
+    return RecoveryKit.read(StandardStreams.isNamedBy(file) ? Path.of("/dev/stdin") : file);
+  }
+
   private Api connect() throws Failure, InterruptedException {
     return new Api(server.address(), server.connect(), TIMEOUT);
   }
 
   private void write(RecoveryKit kit) throws Failure {
-    if (file.toString().equals("-")) {
+    if (StandardStreams.isNamedBy(file)) {
       spec.commandLine().getOut().print(kit.toYaml());
       if (spec.commandLine().getOut().checkError()) {
         throw new Failure(

@@ -6,6 +6,7 @@ import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.bundle.SupportBundle;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.command.StandardStreams;
 import io.ashlar.cli.internal.command.Verb;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ public final class SupportBundleCommand extends Verb {
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
-      description = "Default: ashlar-support-TIME.zip.")
+      description = "A new file, or - for standard output. Default: ashlar-support-TIME.zip.")
   private Path file = Path.of("ashlar-support-" + Instant.now().getEpochSecond() + ".zip");
 
   @Option(
@@ -38,16 +39,20 @@ public final class SupportBundleCommand extends Verb {
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
     require(logLines > 0, "--log-lines must be at least 1");
+    boolean streams = StandardStreams.isNamedBy(file);
+    SupportBundle bundle = new SupportBundle(api, logLines);
     try {
-      if (!new SupportBundle(api, logLines).writeTo(file)) {
+      if (!(streams ? bundle.writeTo(StandardStreams.binaryOutput()) : bundle.writeTo(file))) {
         notes().println("Some items could not be collected; see errors.txt in the bundle.");
       }
     } catch (IOException failed) {
       throw new Failure(
           ExitCodes.FAILED,
           "cannot write the bundle: " + failed,
-          "Name a new file in a writable directory.");
+          streams ? "" : "Name a new file in a writable directory.");
     }
-    out().println(file);
+    if (!streams) {
+      out().println(file);
+    }
   }
 }

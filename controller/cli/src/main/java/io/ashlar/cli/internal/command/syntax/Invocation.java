@@ -67,7 +67,9 @@ public record Invocation(CommandLine command, List<String> arguments) {
     }
     Set<String> names = new HashSet<>(words);
     for (String word : words) {
-      names.add(SYNONYMS.getOrDefault(word, word.replaceFirst("s$", "")));
+      String kind = word.replaceFirst("/.*", "");
+      names.add(kind);
+      names.add(SYNONYMS.getOrDefault(kind, kind.replaceFirst("s$", "")));
     }
     return name ->
         names.contains(name)
@@ -79,6 +81,7 @@ public record Invocation(CommandLine command, List<String> arguments) {
   private static CommandLine noun(
       CommandLine root, String verb, Deque<String> rest, List<String> options) {
     takeOptions(rest, options);
+    splitKinds(root, verb, rest);
     Optional<CommandLine> noun = rest.isEmpty() ? Optional.empty() : child(root, rest.peek());
     if (verb.matches("get|list")
         && noun.filter(it -> it.getCommandName().matches("events|status")).isPresent()) {
@@ -92,6 +95,39 @@ public record Invocation(CommandLine command, List<String> arguments) {
         group.getSubcommands().containsKey("list") && child(group, "get").isEmpty();
     rest.push(verb.equals("get") && onlyListed ? "list" : verb);
     return group;
+  }
+
+  /** Turns {@code KIND/A KIND/B} into {@code KIND A B}, unless the kinds differ. */
+  private static void splitKinds(CommandLine root, String verb, Deque<String> rest) {
+    Optional<CommandLine> kind = rest.isEmpty() ? Optional.empty() : kindOf(root, rest.peek());
+    if (kind.isEmpty()) {
+      return;
+    }
+    Optional<CommandLine> command = child(kind.get(), verb);
+    if (command.isEmpty()) {
+      return;
+    }
+    Invocation typed = new Invocation(command.get(), List.copyOf(rest));
+    List<String> words = new ArrayList<>(List.of(rest.peek().replaceFirst("/.*", "")));
+    boolean isValue = false;
+    for (String word : rest) {
+      Optional<CommandLine> named = isValue ? Optional.empty() : kindOf(root, word);
+      if (named.isPresent() && !named.equals(kind)) {
+        return;
+      }
+      words.add(named.isPresent() ? word.substring(word.indexOf('/') + 1) : word);
+      isValue = !isValue && typed.optionWithValue(word).isPresent();
+    }
+    rest.clear();
+    rest.addAll(words);
+  }
+
+  private static Optional<CommandLine> kindOf(CommandLine root, String word) {
+    int slash = word.indexOf('/');
+    if (slash < 0 || slash == word.length() - 1) {
+      return Optional.empty();
+    }
+    return child(root, word.substring(0, slash)).filter(CommandTree::isGroup);
   }
 
   private Invocation orListIfUnnamed() {

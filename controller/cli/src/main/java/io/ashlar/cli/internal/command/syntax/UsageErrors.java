@@ -97,7 +97,9 @@ public final class UsageErrors implements IParameterExceptionHandler {
       return List.of("unknown option '%s'".formatted(name), optionHint(command, name));
     }
     return command.getSubcommands().isEmpty()
-        ? List.of("unexpected argument '%s'".formatted(word))
+        ? List.of(
+            "unexpected argument '%s'".formatted(word),
+            command.getCommandName().equals("get") ? "'get' shows one object, and 'list' all." : "")
         : List.of("unknown command '%s'".formatted(word), commandHint(command, word));
   }
 
@@ -109,9 +111,16 @@ public final class UsageErrors implements IParameterExceptionHandler {
         && VolumeParameter.find(VolumeParameter.PREFIX + key).isPresent()) {
       return "Write this parameter as %s=VALUE, without dashes.".formatted(key);
     }
-    if (name.matches("-n|--namespace")
-        && (operands.contains("VOLUME") || spec.findOption("--volume") != null)) {
-      return "Name a claim as NAMESPACE/CLAIM.";
+    if (name.matches("-n|--namespace")) {
+      return operands.contains("VOLUME") || operands.contains("BACKUP")
+          ? "Name a claim as NAMESPACE/CLAIM."
+          : "This command does not work by namespace.";
+    }
+    if (name.matches("--sort-by|--field-selector")) {
+      return "To sort or filter, pipe -o json into jq.";
+    }
+    if (name.equals("--ignore-not-found")) {
+      return "A missing object gives exit code 3, which a script can ignore.";
     }
     return similar(
         name,
@@ -132,9 +141,10 @@ public final class UsageErrors implements IParameterExceptionHandler {
           "Raise the claim's request, or use 'ashlar volume resize'.";
       case "schedule create", "mirror create", "backup target create", "backup target add" ->
           "'set' creates one.";
+      case "cordon", "uncordon", "drain" -> "That is 'ashlar node %s NODE'.".formatted(word);
       case "schedule edit", "backup target edit" -> "'update' changes single fields.";
       case String verb when Invocation.LEADING_VERBS.contains(verb) ->
-          "Follow it with a kind of object, such as volume, snapshot, backup or node.";
+          "Follow it with one kind of object, such as volume, snapshot, backup or node.";
       default ->
           similar(
               word,

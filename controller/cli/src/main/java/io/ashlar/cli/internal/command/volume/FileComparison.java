@@ -43,10 +43,7 @@ final class FileComparison {
     Optional<FileInfo> before = older.find(path);
     Optional<FileInfo> after = newer.find(path);
     if (before.isEmpty() && after.isEmpty()) {
-      throw new Failure(
-          ExitCodes.NOT_FOUND,
-          "neither restore point has " + RawPaths.decode(path),
-          "Give the path from the root of the volume, without the pod's mount path.");
+      throw new Failure(ExitCodes.NOT_FOUND, "neither restore point has " + RawPaths.decode(path));
     }
     FileComparison comparison = new FileComparison(older, newer, progress);
     comparison.compare(path, before, after);
@@ -76,7 +73,7 @@ final class FileComparison {
 
   private void compare(String path, Optional<FileInfo> before, Optional<FileInfo> after)
       throws Failure, InterruptedException {
-    progress.show("Paths compared: " + ++compared);
+    progress.tally("Paths compared: " + ++compared);
     FileInfo file = after.or(() -> before).orElseThrow();
     // A directory's size and time only repeat what its entries show.
     boolean sameDirectory =

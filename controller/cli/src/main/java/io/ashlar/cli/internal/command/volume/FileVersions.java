@@ -53,6 +53,10 @@ final class FileVersions {
             file.map(FileInfo::modifiedAt).orElse(null)));
   }
 
+  boolean isAlwaysAbsent() {
+    return versions.stream().allMatch(it -> it.change().equals("absent"));
+  }
+
   List<Version> newestFirst() {
     return List.copyOf(versions.reversed());
   }

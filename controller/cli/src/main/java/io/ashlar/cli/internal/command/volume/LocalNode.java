@@ -35,10 +35,7 @@ final class LocalNode {
       String output =
           new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
       if (tool.waitFor() != 0) {
-        throw new Failure(
-            tool.exitValue(),
-            output,
-            "Resolve this and repeat the command. The node daemon's log has details.");
+        throw new Failure(tool.exitValue(), output);
       }
       return output.lines().reduce("", (_, last) -> last); // the JVM prints its warnings first
     } catch (IOException failed) {

@@ -49,7 +49,7 @@ public final class OperationCommands {
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
       OperationList list = api.call(Operations.listOperations().all(all).volume(volume));
-      print(list, VIEW.table(list.items()));
+      print(list, format().isText() ? table(list.items(), VIEW) : "");
       if (list.total() > list.items().size()) {
         notes()
             .println(

@@ -9,6 +9,7 @@ import io.ashlar.cli.internal.client.generated.FileSystem;
 import io.ashlar.cli.internal.client.generated.NewVolume;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Volume;
+import io.ashlar.cli.internal.command.NamespaceScope;
 import io.ashlar.cli.internal.command.VolumeParameters;
 import io.ashlar.model.ByteSizes;
 import io.ashlar.model.VolumeParameter;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
       "Example: ashlar volume create data --size 10G replicas=2 compression=lz4",
       "Example: ashlar volume create copy --from-snapshot monday clone-mode=linked"
     })
-final class VolumeCreate extends VolumeVerb {
+final class VolumeCreate extends VolumeVerb implements NamespaceScope.CreatesVolume {
   @Option(
       names = "--size",
       paramLabel = "SIZE",

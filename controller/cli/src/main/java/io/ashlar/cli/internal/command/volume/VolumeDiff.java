@@ -6,6 +6,8 @@ import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.binding.Document;
 import io.ashlar.cli.internal.client.generated.RestorePoint;
 import io.ashlar.cli.internal.command.FileAccess;
+import io.ashlar.cli.internal.command.PodPaths;
+import io.ashlar.cli.internal.command.RemoteFiles;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.ProgressLine;
 import io.ashlar.cli.internal.view.Sizes;
@@ -48,7 +50,7 @@ final class VolumeDiff extends Verb {
   @Option(
       names = "--path",
       paramLabel = "PATH",
-      description = "Only this directory or file, from the root of the volume.")
+      description = "Only this directory or file. " + PodPaths.HELP)
   private String path = "/";
 
   @Mixin private FileAccess access;
@@ -67,13 +69,14 @@ final class VolumeDiff extends Verb {
     }
     notes().printf("From %s to %s.%n", FilePoints.describe(older), FilePoints.describe(newer));
     List<FileComparison.Difference> differences;
+    RemoteFiles before = access.open(api, older, timeout());
+    RemoteFiles after = access.open(api, newer, timeout());
     try (ProgressLine progress = new ProgressLine(notes())) {
       differences =
-          FileComparison.below(
-              RawPaths.encode(path.startsWith("/") ? path : "/" + path),
-              access.open(api, older, timeout()),
-              access.open(api, newer, timeout()),
-              progress);
+          new PodPaths(api, volume, List.of(before, after), notes())
+              .use(
+                  path.startsWith("/") ? path : "/" + path,
+                  it -> FileComparison.below(RawPaths.encode(it), before, after, progress));
     }
     print(
         Document.listOfRecords(differences),

@@ -10,9 +10,11 @@ import io.ashlar.cli.internal.client.generated.NewSnapshot;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.RestorePoint;
 import io.ashlar.cli.internal.client.generated.Snapshot;
+import io.ashlar.cli.internal.command.StandardStreams;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.ProgressLine;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -38,7 +40,10 @@ final class VolumeExport extends Verb {
   @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name, id or NAMESPACE/CLAIM.")
   private String volume;
 
-  @Parameters(index = "1", paramLabel = "FILE", description = "The image to create.")
+  @Parameters(
+      index = "1",
+      paramLabel = "FILE",
+      description = "The image to create, or - for standard output.")
   private Path file;
 
   @Option(
@@ -63,7 +68,9 @@ final class VolumeExport extends Verb {
 
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
-    if (Files.exists(file) || file.toString().equals("-")) {
+    boolean streams = StandardStreams.isNamedBy(file);
+    OutputStream stream = streams ? StandardStreams.binaryOutput() : null;
+    if (!streams && Files.exists(file)) {
       throw new Failure(
           ExitCodes.FAILED, file + " is not a new file", "Name a file that does not exist.");
     }
@@ -73,18 +80,24 @@ final class VolumeExport extends Verb {
     }
     Snapshot source = at != null ? earlier(api) : snapshot == null ? temporary(api) : existing(api);
     try {
-      save(api, source);
+      if (streams) {
+        stream(api, source, stream);
+      } else {
+        save(api, source);
+      }
     } catch (IOException failed) {
       throw new Failure(
           ExitCodes.FAILED,
           "cannot write " + file + ": " + failed,
-          "Check the directory and its free space.");
+          streams ? "" : "Check the directory and its free space.");
     } finally {
       if (snapshot == null && at == null) {
         api.send(Operations.deleteSnapshot(source.id()));
       }
     }
-    out().println("volume " + volume + " is exported to " + file);
+    if (!streams) {
+      out().println("volume " + volume + " is exported to " + file);
+    }
   }
 
   private Snapshot temporary(Api api) throws Failure, InterruptedException {
@@ -121,27 +134,67 @@ final class VolumeExport extends Verb {
 
   /** The file gets its name only when it is complete. */
   private void save(Api api, Snapshot source) throws Failure, InterruptedException, IOException {
-    long sizeBytes = source.sizeBytes();
     Path partial =
         Files.createTempFile(
             file.toAbsolutePath().getParent(), file.getFileName() + ".", ".partial");
-    try (RandomAccessFile image = new RandomAccessFile(partial.toFile(), "rw");
-        ProgressLine progress = new ProgressLine(notes())) {
-      image.setLength(sizeBytes);
+    try (RandomAccessFile image = new RandomAccessFile(partial.toFile(), "rw")) {
+      image.setLength(source.sizeBytes());
+      read(api, source, (offset, data) -> writeSparse(image, offset, data));
+      image.getFD().sync();
+      Files.move(partial, file);
+    } finally {
+      Files.deleteIfExists(partial);
+    }
+  }
+
+  private void stream(Api api, Snapshot source, OutputStream out)
+      throws Failure, InterruptedException, IOException {
+    ImageStream image = new ImageStream(out);
+    read(api, source, image::write);
+    image.write(source.sizeBytes(), new byte[0]);
+    out.flush();
+  }
+
+  private interface Sink {
+    void write(long offset, byte[] data) throws IOException;
+  }
+
+  /** Writes extents in address order, with zeros between them. */
+  private static final class ImageStream {
+    private final OutputStream out;
+    private long position;
+
+    ImageStream(OutputStream out) {
+      this.out = out;
+    }
+
+    void write(long offset, byte[] data) throws IOException {
+      if (offset < position) {
+        throw new IOException("the controller sent extents out of order");
+      }
+      for (long gap = offset - position; gap > 0; gap -= PAGE_BYTES) {
+        out.write(ZEROS.array(), 0, (int) Math.min(gap, PAGE_BYTES));
+      }
+      out.write(data);
+      position = offset + data.length;
+    }
+  }
+
+  private void read(Api api, Snapshot source, Sink sink)
+      throws Failure, InterruptedException, IOException {
+    long sizeBytes = source.sizeBytes();
+    try (ProgressLine progress = new ProgressLine(notes())) {
       long offset = 0;
       while (offset < sizeBytes) {
         ImageRead request = ImageRead.builder().offset(offset).keySecret(keySecret).build();
         ImagePage page = api.call(Operations.exportSnapshot(source.id(), request));
         for (ImageExtent extent : page.extents()) {
-          writeSparse(image, extent.offset(), Base64.getDecoder().decode(extent.data()));
+          sink.write(extent.offset(), Base64.getDecoder().decode(extent.data()));
         }
         offset = page.next();
         progress.transfer("exporting", offset, sizeBytes);
+        api.restartTimeout(timeout());
       }
-      image.getFD().sync();
-      Files.move(partial, file);
-    } finally {
-      Files.deleteIfExists(partial);
     }
   }
 

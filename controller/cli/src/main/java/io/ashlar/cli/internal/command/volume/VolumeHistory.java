@@ -10,12 +10,16 @@ import io.ashlar.cli.internal.client.generated.History;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.RestorePoint;
 import io.ashlar.cli.internal.command.FileAccess;
+import io.ashlar.cli.internal.command.PodPaths;
+import io.ashlar.cli.internal.command.RemoteFiles;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.HistoryView;
 import io.ashlar.cli.internal.view.ProgressLine;
 import io.ashlar.internal.text.RawPaths;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,7 +50,7 @@ final class VolumeHistory extends Verb {
   @Option(
       names = "--path",
       paramLabel = "PATH",
-      description = "Show when this file changed or vanished. From the root of the volume.")
+      description = "Show when this file changed or vanished. " + PodPaths.HELP)
   private String path;
 
   @Option(
@@ -88,15 +92,15 @@ final class VolumeHistory extends Verb {
     return points.stream().limit(limit).toList();
   }
 
-  private void printVersions(Api api, List<RestorePoint> points)
+  private FileVersions versionsOf(
+      Api api, List<RestorePoint> points, String file, List<Failure> failures)
       throws Failure, InterruptedException {
     FileVersions versions = new FileVersions();
-    List<Failure> failures = new ArrayList<>();
     try (ProgressLine progress = new ProgressLine(notes())) {
       int done = 0;
       for (RestorePoint point : points.reversed()) {
         try {
-          versions.add(point, access.open(api, point, timeout()).find(RawPaths.encode(path)));
+          versions.add(point, access.open(api, point, timeout()).find(RawPaths.encode(file)));
         } catch (Failure failed) {
           if (failed.exitCode() == ExitCodes.NO_CONTROLLER) {
             throw failed;
@@ -105,6 +109,27 @@ final class VolumeHistory extends Verb {
           failures.add(failed);
         }
         progress.count("restore points", ++done, points.size());
+      }
+    }
+    return versions;
+  }
+
+  private void printVersions(Api api, List<RestorePoint> points)
+      throws Failure, InterruptedException {
+    List<Failure> failures = new ArrayList<>();
+    FileVersions versions = versionsOf(api, points, path, failures);
+    if (failures.isEmpty() && versions.isAlwaysAbsent()) {
+      List<RemoteFiles> ends =
+          Stream.of(points.getFirst(), points.getLast())
+              .distinct()
+              .map(it -> access.open(api, it, timeout()))
+              .toList();
+      PodPaths paths = new PodPaths(api, volume, ends, notes());
+      Optional<String> translated = paths.translate(path);
+      if (translated.isPresent()) {
+        versions = versionsOf(api, points, translated.get(), failures);
+      } else {
+        notes().println("None of these restore points has it. " + paths.hint(path));
       }
     }
     print(Document.listOfRecords(versions.newestFirst()), versions.table());

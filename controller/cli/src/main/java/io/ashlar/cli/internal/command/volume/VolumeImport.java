@@ -10,6 +10,8 @@ import io.ashlar.cli.internal.client.generated.NewImport;
 import io.ashlar.cli.internal.client.generated.NewImportFileSystem;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Volume;
+import io.ashlar.cli.internal.command.NamespaceScope;
+import io.ashlar.cli.internal.command.StandardStreams;
 import io.ashlar.cli.internal.command.VolumeParameters;
 import io.ashlar.cli.internal.convert.ConvertedImage;
 import io.ashlar.cli.internal.view.ProgressLine;
@@ -43,7 +45,7 @@ import picocli.CommandLine.Parameters;
           + " and other formats are refused, with the command that unpacks them.",
       "Example: ashlar volume import data disk.raw --file-system ext4 replicas=1"
     })
-final class VolumeImport extends VolumeVerb {
+final class VolumeImport extends VolumeVerb implements NamespaceScope.CreatesVolume {
   private static final int CHUNK_BYTES = 1 << 20;
 
   /** Hypervisors present 512-byte sectors unless told otherwise. */
@@ -102,7 +104,7 @@ final class VolumeImport extends VolumeVerb {
   @Override
   Volume result(Api api, String volume) throws Failure, InterruptedException {
     try {
-      if (file.toString().equals("-")) {
+      if (StandardStreams.isNamedBy(file)) {
         return load(api, volume, System.in, 0);
       }
       Optional<String> format = verbatim ? Optional.empty() : ConvertedImage.formatOf(file);

@@ -44,7 +44,7 @@ final class VolumeReplicate extends Verb {
   @Option(
       names = {"-n", "--namespace"},
       paramLabel = "NAME",
-      description = "Every volume with a claim in this namespace.")
+      description = "The namespace of the named claims. Without names: all of its claims.")
   private String namespace = "";
 
   @Option(
@@ -74,7 +74,7 @@ final class VolumeReplicate extends Verb {
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
     require(
-        names.isEmpty() == (all || !namespace.isEmpty()),
+        names.isEmpty() ? all || !namespace.isEmpty() : !all,
         "give either VOLUME, or --all or --namespace");
     require(
         replicas >= 1 && replicas <= REPLICAS_MAX,
@@ -99,8 +99,7 @@ final class VolumeReplicate extends Verb {
     if (!failures.isEmpty()) {
       throw new Failure(
           failures.getFirst().exitCode(),
-          "%d of %d volumes do not have their replicas yet".formatted(failures.size(), selected),
-          "Resolve the errors above and repeat the command.");
+          "%d of %d volumes do not have their replicas yet".formatted(failures.size(), selected));
     }
   }
 

@@ -57,7 +57,7 @@ public final class VolumeRewind extends Verb {
   @Option(
       names = {"-n", "--namespace"},
       paramLabel = "NAME",
-      description = "The claims in this namespace, instead of named volumes.")
+      description = "The namespace of the named claims. Without names: all of its claims.")
   private String namespace = "";
 
   @Option(
@@ -120,7 +120,7 @@ public final class VolumeRewind extends Verb {
           "Add --as NEW, or leave it out.");
     }
     require(
-        volumes.isEmpty() != namespace.isEmpty() && (selector.isEmpty() || volumes.isEmpty()),
+        volumes.isEmpty() ? !namespace.isEmpty() : selector.isEmpty(),
         "either name the volumes, or give --namespace with an optional --selector");
     if (volumes.size() == 1) {
       rewindOne(api, volumes.getFirst());
@@ -136,7 +136,7 @@ public final class VolumeRewind extends Verb {
             Operations.planGroupRewind()
                 .to(to)
                 .volumes(String.join(",", volumes))
-                .namespace(namespace)
+                .namespace(volumes.isEmpty() ? namespace : "")
                 .selector(selector));
     List<OperationVolume> members = plan.volumes().orElseThrow();
     String names = OperationView.names(members);
@@ -200,7 +200,7 @@ public final class VolumeRewind extends Verb {
       throw new Failure(
           ExitCodes.FAILED,
           "volume %s was not rewound: %s".formatted(name, ended.failure().get()),
-          "Its pods can start again. Resolve this, then try again.");
+          "Its pods can start again.");
     }
     print(
         ended,
@@ -235,7 +235,7 @@ public final class VolumeRewind extends Verb {
       throw new Failure(
           ExitCodes.FAILED,
           "volume %s was not rewound: %s".formatted(name, String.join("; ", plan.obstacles())),
-          "Resolve this and repeat the command, or make a copy with --as NEW.");
+          "To leave the volume as it is, make a copy with --as NEW.");
     }
     if (!yes) {
       Confirmation.ask(

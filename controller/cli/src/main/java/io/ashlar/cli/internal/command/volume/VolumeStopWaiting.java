@@ -86,8 +86,7 @@ final class VolumeStopWaiting extends Verb {
     if (!failures.isEmpty()) {
       throw new Failure(
           failures.getFirst().exitCode(),
-          "%d of %d waits were not ended".formatted(failures.size(), waits.size()),
-          "Resolve the errors above and repeat the command.");
+          "%d of %d waits were not ended".formatted(failures.size(), waits.size()));
     }
   }
 
