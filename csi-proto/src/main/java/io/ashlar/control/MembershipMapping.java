@@ -14,6 +14,8 @@ import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.CloneLink;
+import io.ashlar.model.internal.Durability;
+import io.ashlar.model.internal.Durability.Departure;
 import io.ashlar.model.internal.MultiAttachment;
 import java.util.List;
 import java.util.Optional;
@@ -47,9 +49,36 @@ public final class MembershipMapping {
         snapshots(message.getSnapshotsList()),
         message.getRollback(),
         Optional.of(message.getRollbackUnstarted()),
-        message.getMultiAttachmentsList().stream()
-            .map(MembershipMapping::multiAttachment)
+        message.getMultiAttachmentsList().stream().map(MembershipMapping::multiAttachment).toList(),
+        Optional.of(durability(message.getDurability())));
+  }
+
+  private static Durability durability(io.ashlar.control.v1.Durability message) {
+    require(
+        message.getDeparturesCount() <= Durability.DEPARTURES_MAX,
+        "%s departures",
+        message.getDeparturesCount());
+    return new Durability(
+        message.getFlushed(),
+        message.getReportsFrom(),
+        message.getDeparturesList().stream()
+            .map(it -> new Departure(it.getIncarnation(), it.getCeiling(), it.getDiverged()))
             .toList());
+  }
+
+  private static io.ashlar.control.v1.Durability message(Durability durability) {
+    var message =
+        io.ashlar.control.v1.Durability.newBuilder()
+            .setFlushed(durability.flushed())
+            .setReportsFrom(durability.reportsFrom());
+    for (Departure each : durability.departures()) {
+      message
+          .addDeparturesBuilder()
+          .setIncarnation(each.incarnation())
+          .setCeiling(each.ceiling())
+          .setDiverged(each.diverged());
+    }
+    return message.build();
   }
 
   private static MultiAttachment multiAttachment(io.ashlar.control.v1.MultiAttachment message) {
@@ -77,6 +106,7 @@ public final class MembershipMapping {
         .ifPresent(
             at ->
                 message.getAttachmentBuilder().setNodeId(at.node().value()).setBootId(at.bootId()));
+    membership.durability().ifPresent(it -> message.setDurability(message(it)));
     membership.members().forEach(member -> message.addMembers(message(member)));
     for (MultiAttachment each : membership.multiAttachments()) {
       message

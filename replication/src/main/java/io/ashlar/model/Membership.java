@@ -1,5 +1,7 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.Durability;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachment;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +25,7 @@ import java.util.function.UnaryOperator;
  *     none
  * @param rollbackUnstarted see {@link #canCancelRollback}; false is stored as empty
  * @param multiAttachments the nodes that use it at once; empty if it is attached to a single node
+ * @param durability see {@link #durable}; {@link Durability#NONE} is stored as empty
  */
 public record Membership(
     @StoredAs("lineage") long lineage,
@@ -35,7 +38,8 @@ public record Membership(
     @StoredAs("snapshots") List<Snapshot> snapshots,
     @StoredAs("rollback") Integer rollback,
     @StoredAs(value = "rollbackUnstarted", since = 2) Optional<Boolean> rollbackUnstarted,
-    @StoredAs(value = "multiAttachments", since = 3) List<MultiAttachment> multiAttachments) {
+    @StoredAs(value = "multiAttachments", since = 3) List<MultiAttachment> multiAttachments,
+    @StoredAs(value = "durability", since = 6) Optional<Durability> durability) {
 
   /** See {@link #generationOf}. */
   public static final long NOT_ATTACHED = -1;
@@ -50,6 +54,36 @@ public record Membership(
     boolean unstarted = rollback != 0 && Optional.of(true).equals(rollbackUnstarted);
     rollbackUnstarted = unstarted ? rollbackUnstarted : Optional.empty();
     multiAttachments = multiAttachments == null ? List.of() : List.copyOf(multiAttachments);
+    boolean nothingKnown = durability == null || durability.equals(Optional.of(Durability.NONE));
+    durability = nothingKnown ? Optional.empty() : durability;
+  }
+
+  /** Without evidence of flushed writes. */
+  public Membership(
+      long lineage,
+      int epoch,
+      Optional<CoordinatorRef> coordinator,
+      Optional<Attachment> attachment,
+      long generation,
+      long settled,
+      List<Member> members,
+      List<Snapshot> snapshots,
+      Integer rollback,
+      Optional<Boolean> rollbackUnstarted,
+      List<MultiAttachment> multiAttachments) {
+    this(
+        lineage,
+        epoch,
+        coordinator,
+        attachment,
+        generation,
+        settled,
+        members,
+        snapshots,
+        rollback,
+        rollbackUnstarted,
+        multiAttachments,
+        Optional.empty());
   }
 
   /** Attached to at most one node. */
@@ -214,7 +248,31 @@ public record Membership(
         snapshots,
         rollback,
         rollbackUnstarted,
-        next);
+        next,
+        durability);
+  }
+
+  /** What the replicas are known to have synced. */
+  @Internal
+  public Durability durable() {
+    return durability.orElse(Durability.NONE);
+  }
+
+  @Internal
+  public Membership withDurable(Durability next) {
+    return new Membership(
+        lineage,
+        epoch,
+        coordinator,
+        attachment,
+        generation,
+        settled,
+        members,
+        snapshots,
+        rollback,
+        rollbackUnstarted,
+        multiAttachments,
+        Optional.of(next));
   }
 
   public Membership withEpoch(int next) {
@@ -229,7 +287,8 @@ public record Membership(
         snapshots,
         rollback,
         rollbackUnstarted,
-        multiAttachments);
+        multiAttachments,
+        durability);
   }
 
   public Membership withCoordinator(Optional<CoordinatorRef> next) {
@@ -244,7 +303,8 @@ public record Membership(
         snapshots,
         rollback,
         rollbackUnstarted,
-        multiAttachments);
+        multiAttachments,
+        durability);
   }
 
   public Membership withAttachment(Optional<Attachment> next, long nextGeneration) {
@@ -259,7 +319,8 @@ public record Membership(
         snapshots,
         rollback,
         rollbackUnstarted,
-        multiAttachments);
+        multiAttachments,
+        durability);
   }
 
   /** Settled only grows. */
@@ -275,7 +336,8 @@ public record Membership(
         snapshots,
         rollback,
         rollbackUnstarted,
-        multiAttachments);
+        multiAttachments,
+        durability);
   }
 
   public Membership withMembers(List<Member> next) {
@@ -290,7 +352,8 @@ public record Membership(
         snapshots,
         rollback,
         rollbackUnstarted,
-        multiAttachments);
+        multiAttachments,
+        durability);
   }
 
   public Membership withSnapshots(List<Snapshot> next) {
@@ -305,7 +368,8 @@ public record Membership(
         next,
         rollback,
         rollbackUnstarted,
-        multiAttachments);
+        multiAttachments,
+        durability);
   }
 
   /** The same with one more, which is newer than all others. */
@@ -327,7 +391,8 @@ public record Membership(
         snapshots,
         number,
         rollbackUnstarted,
-        multiAttachments);
+        multiAttachments,
+        durability);
   }
 
   /** Whether a rollback is pending that has certainly not changed any block yet. */
@@ -347,7 +412,8 @@ public record Membership(
         snapshots,
         rollback,
         Optional.of(unstarted),
-        multiAttachments);
+        multiAttachments,
+        durability);
   }
 
   public Optional<Snapshot> snapshot(int number) {

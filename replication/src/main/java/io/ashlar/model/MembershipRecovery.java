@@ -1,6 +1,7 @@
 package io.ashlar.model;
 
 import io.ashlar.model.internal.AdoptionRules;
+import io.ashlar.model.internal.Durability;
 import io.ashlar.model.internal.ResumeToken;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -148,7 +149,9 @@ public final class MembershipRecovery {
       return new Outcome.Missing(missing);
     }
     if (living.isPresent()) {
-      return new Outcome.Known(living.get(), !living.get().equals(recorded));
+      // A coordinator also knows the flushes that the nodes have reported.
+      boolean same = living.get().withDurable(recorded.durable()).equals(recorded);
+      return new Outcome.Known(living.get(), !same);
     }
     if (inSync.isEmpty()) {
       return new Outcome.Known(recorded, false); // still being created
@@ -202,8 +205,11 @@ public final class MembershipRecovery {
             List.of(chosen.replica()),
             recorded.lineage(),
             chosen.view().generation());
-    return withPendingRollback(
-        viewed(free(located(recorded, others), copies), only, others), recorded, copies);
+    Membership next = viewed(free(located(recorded, others), copies), only, others);
+    if (recorded.durability().isPresent()) {
+      next = next.withDurable(Durability.restartedAt(next.epoch()));
+    }
+    return withPendingRollback(next, recorded, copies);
   }
 
   /** Without a coordinator, and with an epoch above every one in use. */
@@ -223,15 +229,16 @@ public final class MembershipRecovery {
   private static Membership viewed(Membership recorded, View view, List<Copy> copies) {
     List<Copy> inSync = of(copies, view.inSync());
     return new Membership(
-        recorded.lineage(),
-        recorded.epoch(),
-        Optional.empty(),
-        Optional.empty(),
-        Math.max(recorded.generation(), view.generation()) + JUMP,
-        Version.NONE,
-        members(recorded, inSync),
-        commonSnapshots(inSync),
-        0);
+            recorded.lineage(),
+            recorded.epoch(),
+            Optional.empty(),
+            Optional.empty(),
+            Math.max(recorded.generation(), view.generation()) + JUMP,
+            Version.NONE,
+            members(recorded, inSync),
+            commonSnapshots(inSync),
+            0)
+        .withDurable(recorded.durable().withOnlyDiverged());
   }
 
   /** The in-sync copies; all others that the record has may have anything, and are compared. */

@@ -1,5 +1,6 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.Durability;
 import io.ashlar.model.internal.MultiAttachRules;
 import io.ashlar.model.internal.ResumeToken;
 import java.util.ArrayList;
@@ -52,6 +53,20 @@ public final class MembershipRules {
       return refused(
           "settled cannot go back from %s to %s",
           Version.text(before.settled()), Version.text(after.settled()));
+    }
+    return durability(before.durable(), after);
+  }
+
+  private static Optional<String> durability(Durability before, Membership after) {
+    Durability next = after.durable();
+    if (next.flushed() < before.flushed() || Version.epoch(next.flushed()) > after.epoch()) {
+      return refused(
+          "flushed cannot go from %s to %s",
+          Version.text(before.flushed()), Version.text(next.flushed()));
+    }
+    boolean keepsDiverged = next.departures().containsAll(before.withOnlyDiverged().departures());
+    if (next.reportsFrom() != before.reportsFrom() || !keepsDiverged) {
+      return refused("only an operator gives up writes");
     }
     return Optional.empty();
   }
@@ -169,7 +184,9 @@ public final class MembershipRules {
               ? Optional.empty()
               : refused("%x: %s joins only by a resync attempt", old.replica(), old.state());
       case OUTDATED ->
-          old.inSync() && next.lastInSync() < Math.min(before.settled(), after.settled())
+          old.inSync()
+                  && next.lastInSync() != Version.NONE // it went back in time
+                  && next.lastInSync() < Math.min(before.settled(), after.settled())
               ? refused(
                   "%x: leaves with lastInSync %s below settled %s",
                   old.replica(), Version.text(next.lastInSync()), Version.text(before.settled()))
@@ -315,7 +332,11 @@ public final class MembershipRules {
                     snapshot.version() <= chosen.lastInSync() || complete.contains(snapshot))
             .toList();
     boolean rollsBack = left.stream().anyMatch(each -> each.number() == before.rollback());
-    return following(fenced(before).withMultiAttachments(List.of()), replica, chosen.lastInSync())
+    Membership free = fenced(before).withMultiAttachments(List.of());
+    if (before.durability().isPresent()) {
+      free = free.withDurable(Durability.restartedAt(free.epoch()));
+    }
+    return following(free, replica, chosen.lastInSync())
         .withMember(replica, member -> member.withState(ReplicaState.IN_SYNC))
         .withSnapshots(left)
         .withRollback(rollsBack ? before.rollback() : 0);
@@ -348,7 +369,8 @@ public final class MembershipRules {
         before.snapshots(),
         before.rollback(),
         before.rollbackUnstarted(),
-        before.multiAttachments());
+        before.multiAttachments(),
+        before.durability());
   }
 
   /** What a replica is told with a promise. */

@@ -10,6 +10,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachRules;
 import io.ashlar.protocol.internal.Demand;
 import io.ashlar.protocol.internal.LinkTiming;
@@ -137,6 +138,7 @@ public final class CoordinatorMachine {
     this.eviction = new EvictionPolicy(context, timing, this::demand);
     this.reconfiguration =
         new Reconfiguration(context, rounds, resyncs, eviction, writes, timing, counters);
+    reconfiguration.connect(flushes::flushed);
     PowerLossRecovery powerLoss =
         new PowerLossRecovery(
             context,
@@ -195,6 +197,12 @@ public final class CoordinatorMachine {
     return state() == CoordinatorState.SERVING
         ? OptionalLong.of(writes.lastVersion())
         : OptionalLong.empty();
+  }
+
+  /** A version that every in-sync replica has durably reached; none until serving starts. */
+  @Internal
+  public long flushedVersion() {
+    return flushes.flushed();
   }
 
   /** Takes ownership of a front-end request. */
@@ -443,13 +451,16 @@ public final class CoordinatorMachine {
       context.fence().clearSuspicion();
     }
     members.connect(context.now());
+    if (!status.hasServed()) {
+      takeover.examine();
+    }
     eviction.acceptTailsWithoutPeer();
     if (status.hasServed() && eviction.noTrustedMember()) {
-      end("every in-sync replica lost power or a disk; a new coordinator must take over");
+      yieldToSuccessor();
       return;
     }
     eviction.observe();
-    if (closeRequested && requests.idle() && eviction.isStalemate()) {
+    if (closeRequested && requests.idle() && (eviction.isStalemate() || takeover.isHopeless())) {
       end("closed without reaching the in-sync replicas"); // the controller fences it
       return;
     }
@@ -467,6 +478,16 @@ public final class CoordinatorMachine {
     }
     if (!status.isEnded()) {
       pump();
+    }
+  }
+
+  /** The successor needs the flushed version to tell a power loss from a restored image. */
+  private void yieldToSuccessor() {
+    Membership next = reconfiguration.withFlushed(record.membership());
+    if (next.equals(record.membership())) {
+      end("every in-sync replica lost power or a disk; a new coordinator must take over");
+    } else if (!record.busy() && !record.uncertain()) {
+      record.compareAndSet(next, context.now());
     }
   }
 
@@ -518,6 +539,7 @@ public final class CoordinatorMachine {
   private void startServing() {
     status.waitFor("");
     writes.startServing();
+    flushes.noteFlushed(takeover.convergedVersion());
     boolean first = !status.hasServed();
     status.markServed();
     status.transitionTo(CoordinatorState.SERVING, "replicas converged");
@@ -625,7 +647,7 @@ public final class CoordinatorMachine {
       status.transitionTo(CoordinatorState.RECONFIGURING, "view change needed while closing");
     } else if (shutdown.orElseThrow().pump(flushes)) {
       record.compareAndSet(
-          MultiAttachRules.vacated(record.membership())
+          MultiAttachRules.vacated(reconfiguration.withFlushed(record.membership()))
               .withCoordinator(Optional.empty())
               .withEpoch(record.membership().epoch() + 1)
               .withSettled(reconfiguration.settled()),
@@ -661,6 +683,9 @@ public final class CoordinatorMachine {
 
     @Override
     public void memberWelcomed(MemberLink member, boolean restarted, long time) {
+      if (status.hasServed()) {
+        member.health().setReverted(context.sets().hasForgottenView(member));
+      }
       fencedBy(member.promise(), time);
     }
 

@@ -6,6 +6,7 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.env.Link;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.internal.CloneLink;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.replica.BlockIo;
 import io.ashlar.protocol.replica.EpochGuard;
 import io.ashlar.protocol.replica.LeaseGrantor;
@@ -115,6 +116,12 @@ public final class ReplicaMachine {
   /** The version up to which this replica has synced every write. */
   public long durableVersion() {
     return blockIo.durableVersion();
+  }
+
+  /** The highest version that this replica was told to be applied at all in-sync members. */
+  @Internal
+  public long watermark() {
+    return blockIo.watermark();
   }
 
   /** Runs the periodic sync when it is due. */

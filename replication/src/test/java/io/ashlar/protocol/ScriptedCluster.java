@@ -13,6 +13,7 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.Compression;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.FailureMode;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
@@ -49,6 +50,7 @@ final class ScriptedCluster implements CoordinatorEffects {
   private final Timing timing = Timing.DEFAULT;
   private final SimPool pool = new SimPool();
   private CoordinatorMachine machine;
+  int featureLevel = FeatureLevel.FIRST;
 
   private final List<ScriptedMember> members = new ArrayList<>();
   private final List<Membership> recorded = new ArrayList<>();
@@ -387,6 +389,11 @@ final class ScriptedCluster implements CoordinatorEffects {
   @Override
   public void closed(String reason) {
     assertThat(mayEnd).as("the coordinator has ended: " + reason).isTrue();
+  }
+
+  @Override
+  public int featureLevel() {
+    return featureLevel;
   }
 
   @Override

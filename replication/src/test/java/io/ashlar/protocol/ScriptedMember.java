@@ -25,6 +25,7 @@ import io.ashlar.wire.Message.Seal;
 import io.ashlar.wire.Message.Sealed;
 import io.ashlar.wire.Message.Welcome;
 import io.ashlar.wire.Message.Write;
+import io.ashlar.wire.internal.Sweep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,7 @@ final class ScriptedMember {
   /** What it says of itself. */
   boolean clean = true;
 
+  int promise = 1;
   long attempt;
   long highest;
   long watermark;
@@ -49,7 +51,6 @@ final class ScriptedMember {
   private final List<Message> heard = new ArrayList<>();
   private final List<Message> keptBack = new ArrayList<>();
   private Predicate<Message> keepsBack = message -> false;
-  private int promise = 1;
   private boolean unreachable;
   private long lost = -1;
   private long mapped = -1;
@@ -179,6 +180,7 @@ final class ScriptedMember {
       case Message.Sync _ -> new Done(request, Outcome.OK, grantedBlocks, syncCoverage);
       case Read read -> new Data(request, read(read));
       case BeginAttempt begin -> new Begun(request, Version.NONE, 0, new long[0]);
+      case Sweep.Begin begin -> new Done(request, Outcome.REFUSED, 0, 0);
       case ListExtents list -> new Extents(request, new long[] {0}, -1);
       case Digest digest -> new Digests(request, new long[digest.extents().length]);
       default -> done(request);

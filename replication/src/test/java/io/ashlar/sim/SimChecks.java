@@ -44,6 +44,8 @@ final class SimChecks {
   /** Of each key and version that a block was encrypted with. */
   private final Map<String, Long> tags = new HashMap<>();
 
+  private boolean mayDiverge;
+
   SimChecks(SimCluster cluster) {
     this.cluster = cluster;
   }
@@ -75,6 +77,13 @@ final class SimChecks {
       throw new SimFailure(
           "I2: " + node.id() + " has told its promise of " + told + " and remembers " + found);
     }
+  }
+
+  // ---- images
+
+  /** I41 holds a replica back only if writes were really lost. */
+  void expectDivergence(boolean expected) {
+    mayDiverge = expected;
   }
 
   // ---- keys
@@ -160,6 +169,14 @@ final class SimChecks {
   // ---- failure mode
 
   void recordChanged(VolumeView view, long now) {
+    for (Member member : view.membership().members()) {
+      if (!member.inSync()) {
+        cluster.node(member.node()).setReverted(false);
+      }
+      if (!mayDiverge && view.membership().durable().isDiverged(member.incarnation())) {
+        throw new SimFailure("I41: no write was lost, and a replica is held back: " + view);
+      }
+    }
     boolean enough = view.membership().inSyncCount() >= view.copiesToWrite();
     tooFewSince = enough ? Long.MAX_VALUE : Math.min(tooFewSince, now);
   }
@@ -222,7 +239,7 @@ final class SimChecks {
    */
   void survivesBlackout(SimRng rng) {
     for (Member member : cluster.records().view().membership().members()) {
-      if (member.inSync()) {
+      if (member.inSync() && !cluster.node(member.node()).isReverted()) {
         survivesPowerLoss(cluster.node(member.node()), rng);
       }
     }
@@ -304,6 +321,7 @@ final class SimChecks {
   static boolean trusted(SimNode node, Member member) {
     Optional<ReplicaMachine> machine = node.replicas().replica(SimCluster.VOLUME);
     return machine.isPresent()
+        && !node.isReverted()
         && machine.get().clean()
         && node.replicas().store(SimCluster.VOLUME).orElseThrow().isComplete()
         && (machine.get().whole()

@@ -7,6 +7,7 @@ import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.Blocks;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
@@ -47,6 +48,9 @@ public final class SimCluster {
   static final long SECOND = 1_000_000_000L;
   private static final VolumeKey KEY = VolumeKey.of(new DataKey(new byte[DataKey.BYTES]), VOLUME);
   private static final long QUIET_SECONDS_MAX = 300;
+
+  /** From this seed to the next range, machines return from images; see {@link SimReversions}. */
+  static final long FIRST_REVERSION_SEED = 41_000_000;
 
   /** From this seed to the next range, disks move to new nodes; see {@link SimAdoptions}. */
   static final long FIRST_ADOPTION_SEED = 45_000_000;
@@ -118,9 +122,13 @@ public final class SimCluster {
     this.rng = new SimRng(seed);
     this.hotSpots = rng.fork("hot spots");
     SimOptions drawn = SimOptions.of(rng.fork("options"), balances(), alwaysCloned());
+    drawn = reverts() ? drawn.forReversions() : drawn;
     this.options = checksAvailability() ? drawn.forAvailability(rng.fork("size")) : drawn;
     events.runUntil(SECOND);
-    this.hardware = new SimHardware(events, rng.fork("hardware"), checksAvailability() ? 4 : 3);
+    int released = checksAvailability() ? 4 : 3;
+    this.hardware =
+        new SimHardware(
+            events, rng.fork("hardware"), reverts() ? FeatureLevel.SUPPORTED : released);
     this.commits = new SimCommits(this, rng.fork("commits"));
     this.network =
         new SimNetwork(
@@ -212,6 +220,9 @@ public final class SimCluster {
     if (multiAttached()) {
       check();
       multiAttach.powerLossOfAllReplicas();
+    } else if (reverts()) {
+      check();
+      new SimRestoredMachines(this, operator, rng.fork("restored machines")).happen();
     } else {
       disasters();
     }
@@ -246,7 +257,7 @@ public final class SimCluster {
       ending.switchedOffInOrder(rng.fork("switched off"));
     } else {
       // Only one: the history would count writes that the first loses as flushed by the second.
-      if (!new SimMissingReplica(this, rng.fork("missing replica")).happens()) {
+      if (!new SimMissingReplica(this, operator, rng.fork("missing replica")).happens()) {
         ending.powerLossInUse(rng.fork("power loss in use"));
       }
       ending.promoteWhoWasLeftBehind(rng.fork("promotion"), snapshots);
@@ -299,6 +310,9 @@ public final class SimCluster {
     balance.start();
     if (seed >= FIRST_ADOPTION_SEED && seed < FIRST_AVAILABILITY_SEED) {
       new SimAdoptions(this, rng.fork("adoptions"), nemesis).start();
+    }
+    if (reverts()) {
+      new SimReversions(this, rng.fork("reversions"), nemesis).start();
     }
     SimRng power = rng.fork("power");
     events.after(power.between(0, options.faultyNanos()), () -> blackout(power));
@@ -631,6 +645,10 @@ public final class SimCluster {
     return options.cloned()
         ? timing.withClonePause(rng.fork("pause").between(0, 2 * SECOND))
         : timing;
+  }
+
+  private boolean reverts() {
+    return seed >= FIRST_REVERSION_SEED && seed < FIRST_ADOPTION_SEED;
   }
 
   boolean checksAvailability() {

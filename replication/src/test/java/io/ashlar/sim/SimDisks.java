@@ -35,6 +35,23 @@ final class SimDisks {
     return image;
   }
 
+  /** Independent copies of all disks. A snapshot may or may not have the unsynced writes. */
+  List<SimMedium> copies(SimRng losses) {
+    boolean synced = losses.oneIn(2);
+    return mediums.stream().map(it -> synced ? it.copy() : it.withoutPower(losses)).toList();
+  }
+
+  List<SimMedium> blanks() {
+    return mediums.stream().map(_ -> blank()).toList();
+  }
+
+  /** The next process finds copies of these disks instead. */
+  void restore(List<SimMedium> disks) {
+    mediums.clear();
+    broken.clear();
+    disks.forEach(it -> mediums.add(it.copy()));
+  }
+
   private SimMedium blank() {
     SimMedium medium = new SimMedium(cluster.options().diskBytes());
     SimStores.format(medium, cluster.events(), cluster.pool(), cluster.options(), rng.nextLong());

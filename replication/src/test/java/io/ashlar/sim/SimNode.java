@@ -4,6 +4,7 @@ import io.ashlar.env.Disk;
 import io.ashlar.env.Offload;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.CompetingResync;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
@@ -40,6 +41,9 @@ public final class SimNode {
   private boolean paused;
   private final Deque<Runnable> keptBack = new ArrayDeque<>();
   private boolean cutFromStore;
+
+  /** It went back in time, and its replica has not left the in-sync set since. */
+  private boolean reverted;
 
   private SimLoop storeLoop;
   private List<SimLoop> volumeLoops;
@@ -210,8 +214,16 @@ public final class SimNode {
         SimCluster.SECOND,
         () -> {
           stores().forEach(LogStore::tick);
+          reportFlushes();
           tickStores();
         });
+  }
+
+  /** As the heartbeat does. */
+  private void reportFlushes() {
+    if (!cutFromStore && Feature.DURABILITY.enabledAt(cluster.hardware().featureLevel(id))) {
+      coordinator.ifPresent(it -> cluster.records().report(it.machine().flushedVersion()));
+    }
   }
 
   private NodePorts ports(long thisLife, SimLoop loop) {
@@ -294,6 +306,26 @@ public final class SimNode {
     unanswered = List.of();
     deviceGeneration = 0;
     boots++;
+  }
+
+  MachineImage image(SimRng losses) {
+    return new MachineImage(disks.copies(losses), roster.known(), stateDirId);
+  }
+
+  /** Requires that the machine is off. */
+  void restore(MachineImage image) {
+    disks.restore(image.disks());
+    roster.restore(image.roster());
+    stateDirId = image.stateDirId();
+    cluster.checks().replicaDeleted(this);
+  }
+
+  boolean isReverted() {
+    return reverted;
+  }
+
+  void setReverted(boolean isReverted) {
+    reverted = isReverted;
   }
 
   SimDisks disks() {

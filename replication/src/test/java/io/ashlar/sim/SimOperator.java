@@ -4,6 +4,8 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.Durability;
+import io.ashlar.model.internal.Durability.Departure;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.wire.Message.Pending;
 import io.ashlar.wire.Message.Sealed;
@@ -131,6 +133,25 @@ final class SimOperator {
   void attachAgain(SimNode node) {
     detached = false;
     attach(node);
+  }
+
+  /** An operator confirms that the fenced node is gone for good. */
+  void abandonFence() {
+    moving = false;
+    cluster.records().fencing(false);
+  }
+
+  /** An operator gives up the writes that only diverged replicas have. */
+  void discardDiverged() {
+    Durability known = cluster.records().known().durable();
+    for (Departure each : known.withOnlyDiverged().departures()) {
+      cluster.summary().divergences++;
+      var _ =
+          cluster
+              .records()
+              .change(old -> old.withDurable(old.durable().withoutDeparture(each.incarnation())));
+      SimAdoptions.prompt(cluster);
+    }
   }
 
   /** Moves the attachment: fence, then attach to another node. */

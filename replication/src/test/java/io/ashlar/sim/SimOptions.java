@@ -107,6 +107,35 @@ public record SimOptions(
         !writeBacks.oneIn(3));
   }
 
+  /** Without corruption and full disks, whose models do not follow a disk into its past. */
+  SimOptions forReversions() {
+    return new SimOptions(
+        nodes,
+        copies,
+        blocks,
+        concurrency,
+        thinkNanosMax,
+        mode,
+        28L << 20,
+        256 << 10,
+        faultyNanos,
+        storm,
+        hotSpots,
+        false,
+        false,
+        unitBytes,
+        endsDark,
+        disks,
+        shardShift,
+        compression,
+        snapshots,
+        encrypted,
+        moves,
+        cloned,
+        largeEntries,
+        writeBack);
+  }
+
   /** Three replicas under a light load, since these runs last for minutes. */
   SimOptions forAvailability(SimRng rng) {
     return new SimOptions(

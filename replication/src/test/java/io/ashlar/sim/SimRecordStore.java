@@ -40,6 +40,10 @@ public final class SimRecordStore {
   private final List<Landing> landings = new ArrayList<>();
 
   private boolean out;
+
+  /** The highest version that a heartbeat has reported as flushed. */
+  private long reported;
+
   private Function<SimNode, Optional<PeerAdvice>> advisor = _ -> Optional.empty();
 
   /** Whether nodes that the record does not name are refused it, as from feature level 3. */
@@ -70,6 +74,27 @@ public final class SimRecordStore {
 
   VolumeView view() {
     return view;
+  }
+
+  void report(long flushed) {
+    reported = Math.max(reported, flushed);
+  }
+
+  /** The record as a controller hands it out, with what has been reported since. */
+  Membership known() {
+    Membership stored = view.membership();
+    return stored.withDurable(stored.durable().withFlushed(reported));
+  }
+
+  private VolumeView viewFor(SimNode node) {
+    return withMembership(known(), view.revision()).withAdvice(advisor.apply(node));
+  }
+
+  /** The store goes back to a backup, and no controller notices. */
+  void restored(Membership backup) {
+    reported = 0;
+    instanceOfEpoch.clear();
+    recovered(backup);
   }
 
   /** In-sync sets that the record holds, or may come to hold without anybody asking again. */
@@ -134,8 +159,8 @@ public final class SimRecordStore {
     if (out) {
       return Optional.empty();
     }
-    Membership next = change.apply(view.membership());
-    if (!next.equals(view.membership())) {
+    Membership next = change.apply(known());
+    if (!next.equals(known())) {
       set(next);
     }
     return Optional.of(view);
@@ -221,7 +246,7 @@ public final class SimRecordStore {
               withheld++;
               answer(done::withheld);
             } else {
-              VolumeView now = view.withAdvice(advisor.apply(node));
+              VolumeView now = viewFor(node);
               answer(() -> done.done(now));
             }
           });
@@ -267,7 +292,7 @@ public final class SimRecordStore {
         return;
       }
       boolean landed = land(caller, expectedRevision, next);
-      VolumeView now = view.withAdvice(advisor.apply(node));
+      VolumeView now = viewFor(node);
       if (rng.oneIn(lostAnswerOneIn)) {
         lostAnswers++;
         answer(() -> done.unknown("the answer was lost"));

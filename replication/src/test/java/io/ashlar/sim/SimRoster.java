@@ -11,6 +11,10 @@ final class SimRoster {
     return known;
   }
 
+  void restore(Optional<Roster.Known> earlier) {
+    known = earlier;
+  }
+
   /** As one process sees it: it takes a while to keep something. */
   Roster of(SimNode node, long life, SimEvents events, SimRng rng) {
     return new Roster() {

@@ -52,6 +52,8 @@ public final class SimSummary {
   long darkInUse;
   long waitsStopped;
   long adoptions;
+  long reversions;
+  long divergences;
   long failedInUse;
   long switchedOff;
   long restoredStores;
@@ -128,6 +130,8 @@ public final class SimSummary {
     darkInUse += other.darkInUse;
     waitsStopped += other.waitsStopped;
     adoptions += other.adoptions;
+    reversions += other.reversions;
+    divergences += other.divergences;
     failedInUse += other.failedInUse;
     switchedOff += other.switchedOff;
     restoredStores += other.restoredStores;
@@ -156,6 +160,7 @@ public final class SimSummary {
             + " waits_stopped=%d failed_in_use=%d"
             + " switched_off=%d restored_stores=%d rotten_ends=%d vouched_ends=%d rotten_across=%d"
             + " rotten_snapshots=%d lost_blocks=%d saved_blocks=%d lost_at_joins=%d"
+            + " reversions=%d divergences=%d"
             + " adoptions=%d shard_moves=%d aborted_shard_moves=%d killed_shard_moves=%d"
             + " forwarded=%d handovers=%d fenced_alone=%d"
             + " gray_faults=%d link_failovers=%d longest_outage_s=%d virtual_hours=%.2f",
@@ -209,6 +214,8 @@ public final class SimSummary {
         lostBlocks,
         savedBlocks,
         lostAtJoins,
+        reversions,
+        divergences,
         adoptions,
         shardMoves,
         abortedShardMoves,

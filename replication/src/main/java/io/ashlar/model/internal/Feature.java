@@ -116,7 +116,9 @@ public enum Feature {
   /** A node's record lists its disks, and another node can adopt them. */
   DISK_ADOPTION(5),
   /** Heartbeat replies carry the disks that a Node's annotation declares. */
-  DECLARED_DISKS(5);
+  DECLARED_DISKS(5),
+  /** Records and heartbeats carry the flushed version, and the ceilings of evicted replicas. */
+  DURABILITY(6);
 
   private final int level;
 

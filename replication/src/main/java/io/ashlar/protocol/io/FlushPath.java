@@ -1,6 +1,7 @@
 package io.ashlar.protocol.io;
 
 import io.ashlar.block.BlockRequest.Status;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.peer.SlowReplicaDetector;
@@ -55,6 +56,11 @@ public final class FlushPath {
 
   private long round;
 
+  /** What the current round covers. */
+  private long roundVersion;
+
+  private long flushed;
+
   public FlushPath(CoordinatorContext context, WritePipeline writes) {
     this.context = context;
     this.writes = writes;
@@ -77,6 +83,17 @@ public final class FlushPath {
     next.add(new Waiter(done, false));
   }
 
+  /** A version that every in-sync member has durably reached (I40). */
+  @Internal
+  public long flushed() {
+    return flushed;
+  }
+
+  @Internal
+  public void noteFlushed(long version) {
+    flushed = Math.max(flushed, version);
+  }
+
   public void pump() {
     if (!current.isEmpty()) {
       completeIfDone();
@@ -91,6 +108,7 @@ public final class FlushPath {
       fanOut = new SlowReplicaDetector.FanOut(context.now());
       sentOn.clear();
       round++;
+      roundVersion = writes.lastAcknowledged();
     }
     if (!current.isEmpty()) {
       send();
@@ -105,6 +123,7 @@ public final class FlushPath {
     commits.clear();
     for (Commit commit : undecided) {
       if (isCovered(commit, false) && context.policy().mayAcknowledge() && knowsAllWrites()) {
+        noteFlushed(commit.version);
         commit.done.done(Status.OK);
       } else if (!current.isEmpty() || (!isCovered(commit, false) && isCovered(commit, true))) {
         commits.add(commit);
@@ -176,6 +195,7 @@ public final class FlushPath {
     boolean allowed =
         context.policy().mayAcknowledge() || current.stream().noneMatch(Waiter::clientVisible);
     if (syncedByAll() && allowed) {
+      noteFlushed(roundVersion);
       finish(Status.OK);
     }
   }

@@ -2,6 +2,7 @@ package io.ashlar.protocol.membership;
 
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.internal.Demand;
+import io.ashlar.protocol.peer.MemberHealth;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.state.CoordinatorContext;
 import java.util.List;
@@ -142,6 +143,10 @@ public final class EvictionPolicy {
    */
   private List<MemberLink> defective(long mask, long rest) {
     List<MemberLink> defective = context.members().of(mask);
+    if (defective.stream().anyMatch(member -> mayRefute(member, rest))) {
+      context.status().waitFor("the promise of a replica that has newer writes");
+      return List.of();
+    }
     long since =
         defective.stream()
             .mapToLong(this::unresponsiveSince)
@@ -153,6 +158,24 @@ public final class EvictionPolicy {
     }
     context.status().waitFor("responses from the remaining replicas");
     return List.of();
+  }
+
+  /**
+   * Whether its watermark may yet show that the remaining members went back in time. It would then
+   * be the one to keep, although it lost power.
+   */
+  private boolean mayRefute(MemberLink member, long rest) {
+    MemberHealth health = member.health();
+    if (context.status().hasServed()
+        || !member.isWelcomed()
+        || unresponsiveSince(member) >= 0
+        || health.isSealed()
+        || health.reverted()
+        || !health.complete()) {
+      return false;
+    }
+    return context.members().of(rest).stream()
+        .allMatch(other -> other.health().held() < health.highest());
   }
 
   /**

@@ -102,7 +102,7 @@ public final class PowerLossRecovery {
     staleUpTo = staleUpTo < 0 ? now.generation() : staleUpTo;
     Membership next =
         MultiAttachRules.invalidated(
-            MembershipRules.following(now, chosen.member().replica(), common),
+            following(now, chosen, common),
             it -> it.generation() <= staleUpTo && mayHaveDevice(it));
     if (next.equals(now) && !inUse) {
       markClean(chosen);
@@ -125,11 +125,20 @@ public final class PowerLossRecovery {
     return true;
   }
 
+  private Membership following(Membership now, MemberLink chosen, long common) {
+    Membership next = MembershipRules.following(now, chosen.member().replica(), common);
+    long ceiling = Math.max(now.settled(), chosen.health().reached());
+    for (MemberLink other : context.members().of(context.sets().inSyncMask() & ~chosen.bit())) {
+      next = Departures.recorded(context, next, other, ceiling);
+    }
+    return next;
+  }
+
   /** Whether it only lost power, and still has everything that it had synced. */
   private static boolean isEligible(MemberLink member, Sealed sealed) {
     long durable = sealed.durableVersion();
     boolean lacksDurable = Version.sequence(durable) > 0 && member.health().highest() < durable;
-    return !sealed.clean() && sealed.whole() && !lacksDurable;
+    return !sealed.clean() && sealed.whole() && !lacksDurable && !member.health().reverted();
   }
 
   private void markClean(MemberLink chosen) {

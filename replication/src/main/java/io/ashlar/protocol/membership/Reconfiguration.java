@@ -3,6 +3,8 @@ package io.ashlar.protocol.membership;
 import io.ashlar.model.Membership;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.Feature;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.CoordinatorCounters;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.io.WritePipeline;
@@ -16,6 +18,7 @@ import io.ashlar.protocol.state.CoordinatorStatus;
 import io.ashlar.protocol.state.RecordClient;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * View changes: evicts replicas from the in-sync set, admits resynced ones, and advances the epoch.
@@ -45,6 +48,8 @@ public final class Reconfiguration {
   /** The highest watermark reported during the takeover. */
   private long reportedWatermark;
 
+  private LongSupplier flushed = () -> Version.NONE;
+
   public Reconfiguration(
       CoordinatorContext context,
       SealRounds rounds,
@@ -62,6 +67,20 @@ public final class Reconfiguration {
     this.writes = writes;
     this.timing = timing;
     this.counters = counters;
+  }
+
+  /** Completes construction. */
+  @Internal
+  public void connect(LongSupplier flushedVersion) {
+    flushed = flushedVersion;
+  }
+
+  /** The record with what this coordinator knows to be flushed, where the level allows that. */
+  @Internal
+  public Membership withFlushed(Membership membership) {
+    return context.members().allSupport(Feature.DURABILITY.level())
+        ? membership.withDurable(membership.durable().withFlushed(flushed.getAsLong()))
+        : membership;
   }
 
   /** Runs the next step. Requires a current record and no record operation in flight. */
@@ -96,6 +115,7 @@ public final class Reconfiguration {
   private void evict(Membership membership, List<MemberLink> evicted) {
     Membership next = membership.withEpoch(membership.epoch() + 1).withSettled(settled());
     long lastInSync = Math.max(settled(), membership.settled());
+    long ceiling = ceiling(next, evicted);
     for (MemberLink member : evicted) {
       long replica = member.member().replica();
       boolean slow =
@@ -116,10 +136,25 @@ public final class Reconfiguration {
       next =
           next.withMember(
               replica, old -> old.withState(ReplicaState.OUTDATED).withLastInSync(lastInSync));
+      next = Departures.recorded(context, next, member, ceiling);
       counters.removals++;
       counters.slowRemovals += slow ? 1 : 0;
     }
     compareAndSet(next);
+  }
+
+  /** The highest version that the evicted members can have acknowledged together with the rest. */
+  private long ceiling(Membership next, List<MemberLink> evicted) {
+    if (status.hasServed()) {
+      return Version.of(next.epoch(), 0); // they receive writes until the view has changed
+    }
+    long ceiling = next.settled();
+    for (MemberLink member : context.members().of(context.sets().inSyncMask())) {
+      if (!evicted.contains(member)) {
+        ceiling = Math.max(ceiling, Math.max(member.health().held(), member.health().watermark()));
+      }
+    }
+    return ceiling;
   }
 
   private void admit(Membership membership, ResyncSession joining) {
@@ -139,7 +174,7 @@ public final class Reconfiguration {
   }
 
   private void compareAndSet(Membership next) {
-    record.compareAndSet(next, context.now());
+    record.compareAndSet(withFlushed(next), context.now());
   }
 
   private Progress seal(boolean joinRecorded) {

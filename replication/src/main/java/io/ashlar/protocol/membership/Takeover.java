@@ -3,6 +3,7 @@ package io.ashlar.protocol.membership;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Membership;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachRules;
 import io.ashlar.protocol.CoordinatorCounters;
 import io.ashlar.protocol.CoordinatorState;
@@ -38,6 +39,8 @@ public final class Takeover {
   private final Timing timing;
   private final CoordinatorCounters counters;
 
+  private final RevertedReplicas reverted;
+
   private Optional<Converger> converging = Optional.empty();
 
   /** The largest count of mapped blocks that a member reported when sealed. */
@@ -69,6 +72,28 @@ public final class Takeover {
     this.eviction = eviction;
     this.timing = timing;
     this.counters = counters;
+    this.reverted = new RevertedReplicas(context);
+  }
+
+  /** Compares the members with the record (I40). Call in each step until serving starts. */
+  @Internal
+  public void examine() {
+    reverted.examine();
+  }
+
+  /** Whether every in-sync member went back in time, so that only an operator can help. */
+  @Internal
+  public boolean isHopeless() {
+    return reverted.found().size() == context.sets().inSyncCount();
+  }
+
+  /** A version that every member has synced, once they have converged. */
+  @Internal
+  public long convergedVersion() {
+    return context.members().of(context.sets().inSyncMask()).stream()
+        .mapToLong(member -> member.health().held())
+        .min()
+        .orElseThrow();
   }
 
   public long mappedBlocksSealed() {
@@ -149,17 +174,30 @@ public final class Takeover {
     }
     long inSync = context.sets().inSyncMask();
     SealRound round = rounds.forEpoch(true);
-    round.send(inSync, context.now());
-    status.waitFor("epoch promises from " + round.waitingFor(inSync, context.now()));
-    if (round.promisedBy(inSync)) {
-      allPromised(inSync, round);
+    long sealable = inSync & ~reverted.unsealableMask();
+    round.send(sealable, context.now());
+    status.waitFor("epoch promises from " + round.waitingFor(sealable, context.now()));
+    if (sealable != 0 && round.promisedBy(sealable)) {
+      allPromised(sealable, round);
     } else if (!eviction.candidates().isEmpty()) {
       status.transitionTo(CoordinatorState.RECONFIGURING, "view change needed");
     } else {
-      recoverWithoutLost(inSync, round);
+      recoverWithoutLost(sealable, round);
+    }
+    if (status.state() == CoordinatorState.SEALING && powerLossWait.isEmpty()) {
+      explainReverted();
     }
     if (!wasWaiting) {
       powerLossWait.ifPresent(wait -> status.log("event=power_loss_wait missing=" + names(wait)));
+    }
+  }
+
+  private void explainReverted() {
+    List<String> nodes = reverted.found().stream().map(it -> it.member().node().value()).toList();
+    if (!nodes.isEmpty()) {
+      status.waitFor(
+          "a current replica, because the one on %s is older than its last recorded writes"
+              .formatted(String.join(" and ", nodes)));
     }
   }
 
@@ -210,30 +248,26 @@ public final class Takeover {
     }
   }
 
-  private void allPromised(long inSync, SealRound round) {
+  /** Every in-sync member has promised, apart from those that must not be sealed. */
+  private void allPromised(long promised, SealRound round) {
     Map<MemberLink, Sealed> responses =
         new TreeMap<>((a, b) -> Integer.compare(a.slot(), b.slot()));
-    boolean allTrusted = true;
-    long watermark = 0;
-    for (MemberLink member : context.members().of(inSync)) {
-      watermark = Math.max(watermark, round.promiseOf(member).watermark());
-    }
-    for (MemberLink member : context.members().of(inSync)) {
+    boolean allTrusted = promised == context.sets().inSyncMask();
+    for (MemberLink member : context.members().of(promised)) {
       Sealed sealed = round.promiseOf(member);
-      member.health().mustHold(watermark);
       responses.put(member, sealed);
       reconfiguration.noteWatermark(sealed.watermark());
       mappedBlocksSealed = Math.max(mappedBlocksSealed, sealed.mappedBlocks());
       allTrusted &= member.health().isTrusted();
     }
     if (allTrusted) {
-      context.sets().sealed(inSync, round.epoch());
+      context.sets().sealed(promised, round.epoch());
       converging = Optional.of(new Converger(context, responses));
       status.transitionTo(CoordinatorState.CONVERGING, "all promised");
     } else if (!eviction.candidates().isEmpty()) {
       status.transitionTo(CoordinatorState.RECONFIGURING, "unclean or incomplete members");
     } else {
-      recover(inSync, round);
+      recover(promised, round);
     }
   }
 

@@ -2,7 +2,9 @@ package io.ashlar.protocol.peer;
 
 import io.ashlar.model.Member;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.internal.UnverifiedTail;
+import io.ashlar.wire.Message.Sealed;
 import io.ashlar.wire.Message.Welcome;
 
 /**
@@ -26,6 +28,11 @@ public final class MemberHealth {
   /** The highest version it has acknowledged, across restarts and reconnects. */
   private long applied;
 
+  /** As of its last promise on this connection; none before. */
+  private long watermark;
+
+  private boolean sealed;
+  private boolean reverted;
   private boolean lostWrites;
   private boolean tailUnverified;
 
@@ -38,11 +45,19 @@ public final class MemberHealth {
     startId = welcome.startId();
     highest = welcome.highest();
     tailUnverified = welcome.attempt() == UnverifiedTail.ATTEMPT;
+    watermark = Version.NONE;
+    sealed = false;
     lostWrites |= highest < applied;
     reported(welcome.clean(), welcome.whole(), welcome.attempt());
   }
 
-  void reported(boolean isClean, boolean isComplete, long pendingAttempt) {
+  void promised(Sealed promise) {
+    sealed = true;
+    watermark = promise.watermark();
+    reported(promise.clean(), promise.whole(), promise.attempt());
+  }
+
+  private void reported(boolean isClean, boolean isComplete, long pendingAttempt) {
     clean = isClean && !lostWrites;
     complete = isComplete;
     attempt = pendingAttempt;
@@ -58,6 +73,40 @@ public final class MemberHealth {
     return highest;
   }
 
+  /** Whether it has made a promise on this connection, and so reported its watermark. */
+  @Internal
+  public boolean isSealed() {
+    return sealed;
+  }
+
+  @Internal
+  public long watermark() {
+    return watermark;
+  }
+
+  /** The highest version that it holds, or has been told to be settled. */
+  @Internal
+  public long reached() {
+    return Math.max(highest, watermark);
+  }
+
+  /** The highest version that it holds. */
+  @Internal
+  public long held() {
+    return Math.max(highest, applied);
+  }
+
+  /** Whether it went back in time (I40). */
+  @Internal
+  public boolean reverted() {
+    return reverted;
+  }
+
+  @Internal
+  public void setReverted(boolean isReverted) {
+    reverted = isReverted;
+  }
+
   /** Whether it still has every write that it applied. */
   public boolean clean() {
     return clean;
@@ -69,7 +118,7 @@ public final class MemberHealth {
   }
 
   public boolean isTrusted() {
-    return clean && complete() && !tailUnverified;
+    return clean && complete() && !tailUnverified && !reverted;
   }
 
   /** Whether it crashed without tail marks, and may lack a write below its highest version. */
@@ -84,7 +133,7 @@ public final class MemberHealth {
 
   /** Whether it has, or may have, lost the tail of its log without knowing. */
   boolean lostWrites() {
-    return lostWrites || tailUnverified;
+    return lostWrites || tailUnverified || reverted;
   }
 
   boolean hasStaleMarker() {
@@ -112,6 +161,7 @@ public final class MemberHealth {
   }
 
   public void joinedBy(long joinAttempt) {
+    reverted = false;
     tailUnverified = false;
     lostWrites = false;
     clean = true;

@@ -46,6 +46,7 @@ public final class MemberLink {
   private long refusingSince;
   private long refusedAt = Long.MIN_VALUE;
 
+  private boolean unexamined;
   private int promise;
   private long finishSentOn;
   private int finishSentIn;
@@ -73,6 +74,10 @@ public final class MemberLink {
     }
     member = next;
     health.recorded(next);
+  }
+
+  void setUnexamined(boolean isUnexamined) {
+    unexamined = isUnexamined;
   }
 
   public int slot() {
@@ -195,12 +200,14 @@ public final class MemberLink {
 
   /**
    * Whether the member will execute requests of this epoch. An in-sync member that lost writes is
-   * excluded: told the watermark, it would skip them in its resync.
+   * excluded: told the watermark, it would skip them in its resync. So is an evicted one until it
+   * is examined (I41), since the watermark would raise its durable version.
    */
   public boolean usable(int epoch) {
     return welcomed
         && promise == epoch
         && !health.failed()
+        && !unexamined
         && !(health.lostWrites() && member.inSync());
   }
 
@@ -244,7 +251,7 @@ public final class MemberLink {
 
   void promised(Sealed sealed) {
     promise = sealed.epoch();
-    health.reported(sealed.clean(), sealed.whole(), sealed.attempt());
+    health.promised(sealed);
   }
 
   /** Whether to send FINISH_JOIN, which is tried once per connection and epoch. */

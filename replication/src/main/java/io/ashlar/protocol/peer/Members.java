@@ -165,6 +165,10 @@ public final class Members {
         }
       }
     }
+    for (Member member : membership.members()) {
+      boolean hasLeft = membership.durable().departure(member.incarnation()).isPresent();
+      byReplica.get(member.replica()).setUnexamined(hasLeft && !member.inSync());
+    }
     long freed = 0;
     List<MemberLink> departed = new ArrayList<>();
     for (MemberLink link : bySlot) {

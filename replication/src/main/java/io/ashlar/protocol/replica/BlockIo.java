@@ -5,6 +5,7 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.internal.SyncCoverage;
@@ -65,7 +66,8 @@ public final class BlockIo {
     this.durableVersion = store.meta().durableVersion();
   }
 
-  long watermark() {
+  @Internal
+  public long watermark() {
     return watermark;
   }
 

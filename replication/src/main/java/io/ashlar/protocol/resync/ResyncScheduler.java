@@ -1,8 +1,11 @@
 package io.ashlar.protocol.resync;
 
 import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.Durability.Departure;
+import io.ashlar.model.internal.StaleReplicaRules;
 import io.ashlar.protocol.CoordinatorCounters;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.io.WritePipeline;
@@ -93,6 +96,7 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
       markSyncing(current);
     } else if (!current.isFinished()) {
       current.pump(round.get());
+      examine(current, round.get());
     }
     if (current.isFinished()) {
       finish(current);
@@ -141,17 +145,78 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
   }
 
   private void markSyncing(ResyncSession current) {
-    long replica = current.target().member().replica();
     Member member = current.target().member();
     ReplicaState recorded = member.state();
-    if (current.asSyncing(member).equals(member)) {
+    if (recorded == ReplicaState.IN_SYNC || recorded == ReplicaState.FAILED) {
+      current.abort("target is recorded as " + recorded);
+      return;
+    }
+    if (record.membership().durable().isDiverged(member.incarnation())) {
+      current.abort("the target has writes that the in-sync replicas never had");
+      return;
+    }
+    Membership next = marked(current);
+    if (next.equals(record.membership())) {
       current.marked();
       status.requestPass();
-    } else if (recorded == ReplicaState.IN_SYNC || recorded == ReplicaState.FAILED) {
-      current.abort("target is recorded as " + recorded);
     } else if (!record.busy() && !record.uncertain()) {
+      record.compareAndSet(next, context.now());
+    }
+  }
+
+  /** The record as it must be before the target makes a promise. */
+  private Membership marked(ResyncSession current) {
+    MemberLink target = current.target();
+    Member syncing = current.asSyncing(target.member());
+    // An image may be of a history that was discarded since, so it is compared in full (I40).
+    Member based =
+        StaleReplicaRules.lacksPromise(syncing.lastInSync(), target.promise())
+            ? syncing.withLastInSync(Version.NONE)
+            : syncing;
+    Membership next = record.membership().withMember(based.replica(), _ -> based);
+    Optional<Departure> departure = next.durable().departure(based.incarnation());
+    boolean needsExamination =
+        departure.isPresent() && target.health().highest() > departure.get().ceiling();
+    return needsExamination
+        ? next
+        : next.withDurable(next.durable().withoutDeparture(based.incarnation()));
+  }
+
+  /**
+   * Lets the resync begin, unless the target has synced writes that the in-sync members never had
+   * (I41). Only its promise tells how far it has synced.
+   */
+  private void examine(ResyncSession current, SealRound round) {
+    MemberLink target = current.target();
+    Membership now = record.membership();
+    long incarnation = target.member().incarnation();
+    Optional<Departure> departure = now.durable().departure(incarnation);
+    if (departure.isEmpty() || current.isFinished()) {
+      return;
+    }
+    if (departure.get().diverged()) {
+      current.abort("the target has writes that the in-sync replicas never had");
+      return;
+    }
+    round.send(target.bit(), context.now());
+    if (!round.hasPromised(target) || record.busy() || record.uncertain()) {
+      return;
+    }
+    long durable = round.promiseOf(target).durableVersion();
+    if (departure.get().isExceededBy(target.health().highest(), durable)) {
+      status.log(
+          String.format(
+              "event=member_diverged node=%s durable=%s ceiling=%s",
+              target.member().node(),
+              Version.text(durable),
+              Version.text(departure.get().ceiling())));
       record.compareAndSet(
-          record.membership().withMember(replica, current::asSyncing), context.now());
+          now.withDurable(now.durable().withDiverged(incarnation))
+              .withMember(target.member().replica(), it -> it.withState(ReplicaState.OUTDATED)),
+          context.now());
+    } else {
+      record.compareAndSet(
+          now.withDurable(now.durable().withoutDeparture(incarnation)), context.now());
     }
   }
 

@@ -6,6 +6,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.Members;
@@ -61,6 +62,12 @@ public final class ReplicaSets {
   public void sealed(long mask, int epoch) {
     sealedMask = mask;
     sealedEpoch = epoch;
+  }
+
+  /** Whether the member has forgotten its promise of the last view that was sealed. */
+  @Internal
+  public boolean hasForgottenView(MemberLink member) {
+    return (sealedMask & member.bit()) != 0 && member.promise() < sealedEpoch;
   }
 
   /** Whether all members have promised the recorded epoch. */
@@ -121,6 +128,7 @@ public final class ReplicaSets {
         && member.state() != ReplicaState.FAILED
         && !(member.leaving() && canDropLeaving())
         && record.membership().member(member.replica()).isPresent()
+        && !record.membership().durable().isDiverged(member.incarnation())
         && link.isWelcomed()
         && link.unresponsiveSince(status.now(), timing) < 0;
   }

@@ -1,0 +1,77 @@
+package io.ashlar.protocol.membership;
+
+import io.ashlar.model.Membership;
+import io.ashlar.model.Version;
+import io.ashlar.model.internal.StaleReplicaRules;
+import io.ashlar.protocol.peer.MemberHealth;
+import io.ashlar.protocol.peer.MemberLink;
+import io.ashlar.protocol.state.CoordinatorContext;
+import java.util.List;
+
+/**
+ * Compares the in-sync members with the record during a takeover, and withdraws the trust in those
+ * that went back in time (I40). The verdict is reached again on each connection, because the node
+ * may return with the right disk. Loop thread only.
+ */
+final class RevertedReplicas {
+  private final CoordinatorContext context;
+
+  RevertedReplicas(CoordinatorContext context) {
+    this.context = context;
+  }
+
+  /** Must precede every decision on an eviction. */
+  void examine() {
+    Membership record = context.record().membership();
+    List<MemberLink> inSync = context.members().of(context.sets().inSyncMask());
+    long watermark = Version.NONE;
+    for (MemberLink member : inSync) {
+      watermark = Math.max(watermark, member.health().watermark());
+    }
+    for (MemberLink member : inSync) {
+      if (member.isWelcomed()) {
+        member.health().mustHold(watermark);
+        examine(member, record);
+      }
+    }
+  }
+
+  private void examine(MemberLink member, Membership record) {
+    MemberHealth health = member.health();
+    boolean reverted =
+        StaleReplicaRules.lacksPromise(record.settled(), member.promise())
+            || StaleReplicaRules.lacksWrites(record, health.reached(), health.clean());
+    if (reverted && !health.reverted()) {
+      context
+          .status()
+          .log(
+              String.format(
+                  "event=member_reverted node=%s promised=%s reached=%s settled=%s flushed=%s",
+                  member.member().node(),
+                  member.promise(),
+                  Version.text(health.reached()),
+                  Version.text(record.settled()),
+                  Version.text(record.durable().flushed())));
+    }
+    health.setReverted(reverted);
+  }
+
+  /** The members that must not be sealed, because a new promise would erase the evidence. */
+  long unsealableMask() {
+    long settled = context.record().membership().settled();
+    long mask = 0;
+    for (MemberLink member : context.members().of(context.sets().inSyncMask())) {
+      if (member.isWelcomed() && StaleReplicaRules.lacksPromise(settled, member.promise())) {
+        mask |= member.bit();
+      }
+    }
+    return mask;
+  }
+
+  /** The in-sync members that respond, and went back in time. */
+  List<MemberLink> found() {
+    return context.members().of(context.sets().inSyncMask()).stream()
+        .filter(member -> member.isWelcomed() && member.health().reverted())
+        .toList();
+  }
+}

@@ -1,0 +1,165 @@
+package io.ashlar.protocol;
+
+import static io.ashlar.model.ReplicaState.IN_SYNC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.model.FeatureLevel;
+import io.ashlar.model.Member;
+import io.ashlar.model.ReplicaState;
+import io.ashlar.model.Version;
+import io.ashlar.wire.Message.Renew;
+import io.ashlar.wire.Message.Seal;
+import io.ashlar.wire.internal.Sweep;
+import org.junit.jupiter.api.Test;
+
+/** Replicas that went back in time (I40), and those that have more than the served one (I41). */
+final class RevertedReplicaTest {
+  private static final long OLD = Version.of(1, 10);
+  private static final long NEW = Version.of(1, 90);
+
+  private final ScriptedCluster cluster = new ScriptedCluster(IN_SYNC, IN_SYNC);
+  private final ScriptedMember first = cluster.member(1);
+  private final ScriptedMember second = cluster.member(2);
+
+  RevertedReplicaTest() {
+    cluster.featureLevel = FeatureLevel.SUPPORTED;
+    first.highest = OLD;
+    second.highest = NEW;
+  }
+
+  private Member member(int replica) {
+    return cluster.membership().member(replica).orElseThrow();
+  }
+
+  private void flushed(long version) {
+    cluster.change(it -> it.withDurable(it.durable().withFlushed(version)));
+  }
+
+  private void requireWaitForTheSecond() {
+    second.disappear();
+    cluster.open();
+    cluster.pass(400_000); // beyond the wait after a power loss
+    assertThat(cluster.machine().state()).isEqualTo(CoordinatorState.SEALING);
+    assertThat(cluster.membership().inSync()).containsExactly(1L, 2L);
+    assertThat(cluster.waitingFor()).contains("n1 is older than its last recorded writes");
+  }
+
+  private void requireServiceByTheSecond() {
+    second.reappear();
+    cluster.passUntil(it -> it.machine().state() == CoordinatorState.SERVING);
+    assertThat(cluster.membership().inSync()).containsExactly(2L);
+    assertThat(member(1).lastInSync()).as("compared in full").isEqualTo(Version.NONE);
+  }
+
+  @Test
+  void aReplicaWithoutTheSettledWritesWaitsForACurrentOne() {
+    cluster.change(it -> it.withSettled(NEW));
+    requireWaitForTheSecond();
+    requireServiceByTheSecond();
+  }
+
+  @Test
+  void aForgottenPromiseIsNotErasedByANewOne() {
+    cluster.change(it -> it.withEpoch(6).withSettled(Version.of(5, 0)));
+    second.promise = 5;
+    requireWaitForTheSecond();
+    assertThat(first.heard(Seal.class)).isEmpty();
+    requireServiceByTheSecond();
+  }
+
+  @Test
+  void aPowerLossDoesNotExplainALostFlush() {
+    first.clean = false;
+    flushed(NEW);
+    requireWaitForTheSecond();
+    requireServiceByTheSecond();
+  }
+
+  @Test
+  void aPowerLossExplainsLostWritesThatWereNotFlushed() {
+    first.clean = false;
+    second.clean = false;
+    second.highest = OLD;
+    cluster.change(it -> it.withSettled(NEW));
+    flushed(OLD);
+    cluster.open();
+    cluster.passUntil(it -> it.machine().state() == CoordinatorState.SERVING);
+    assertThat(cluster.write(0)).isCompleted();
+  }
+
+  @Test
+  void aReplicaThatLostPowerIsHeardBeforeAnOlderCleanOneEvictsIt() {
+    second.clean = false;
+    second.watermark = NEW;
+    second.keepBack(Seal.class);
+    cluster.open();
+    cluster.pass(500);
+    assertThat(cluster.membership().inSync()).containsExactly(1L, 2L);
+
+    second.keepBack(_ -> false);
+    second.answerKeptBack();
+    cluster.passUntil(it -> it.machine().state() == CoordinatorState.SERVING);
+    assertThat(cluster.membership().inSync()).containsExactly(2L);
+  }
+
+  @Test
+  void aCloseRecordsWhatWasFlushed() {
+    first.highest = NEW;
+    cluster.open();
+    assertThat(cluster.write(0)).isCompleted();
+    assertThat(cluster.machine().flushedVersion()).isEqualTo(NEW);
+    assertThat(cluster.flush()).isCompleted();
+    assertThat(cluster.machine().flushedVersion()).isEqualTo(first.highest).isGreaterThan(NEW);
+
+    cluster.close();
+    cluster.pass(200);
+    assertThat(cluster.membership().durable().flushed()).isEqualTo(first.highest);
+  }
+
+  @Test
+  void aCoordinatorThatCannotServeCanBeClosed() {
+    second.highest = OLD;
+    flushed(NEW);
+    cluster.open();
+    cluster.close();
+    assertThat(cluster.machine().state()).isEqualTo(CoordinatorState.CLOSED);
+  }
+
+  @Test
+  void aReplicaThatForgetsItsPromiseUnderARunningCoordinatorIsEvicted() {
+    first.highest = NEW;
+    cluster.open();
+    second.promise = 1;
+    second.loseLink();
+    cluster.pass(500);
+    assertThat(cluster.membership().inSync()).containsExactly(1L);
+  }
+
+  /** Nothing in the record shows that the first replica is an old one. */
+  private void serveWithoutTheSecond() {
+    second.disappear();
+    cluster.open();
+    cluster.passUntil(it -> it.machine().state() == CoordinatorState.SERVING);
+    second.reappear();
+    cluster.pass(2_000);
+  }
+
+  @Test
+  void aReturningReplicaWithSyncedWritesThatTheServedOneNeverHadIsKept() {
+    second.durable = NEW;
+    serveWithoutTheSecond();
+    assertThat(cluster.membership().durable().isDiverged(2)).isTrue();
+    assertThat(member(2).state()).isEqualTo(ReplicaState.OUTDATED);
+    assertThat(second.heard(Sweep.Begin.class)).isEmpty();
+    assertThat(second.heard(Renew.class)).isEmpty();
+  }
+
+  @Test
+  void anUnacknowledgedWriteDoesNotKeepAReturningReplicaOut() {
+    second.durable = OLD;
+    second.keepBack(Sweep.Begin.class);
+    serveWithoutTheSecond();
+    assertThat(cluster.membership().durable().departures()).isEmpty();
+    assertThat(second.heard(Sweep.Begin.class)).isNotEmpty();
+  }
+}
