@@ -12,6 +12,7 @@ import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.expand.AutoExpander;
 import io.ashlar.controller.internal.expand.FileSystemSurvey;
 import io.ashlar.controller.internal.node.AdoptionReconciler;
+import io.ashlar.controller.internal.observe.FlushRecorder;
 import io.ashlar.controller.internal.observe.LossRecorder;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.observe.UnguardedNodes;
@@ -103,6 +104,7 @@ final class PeriodicTasks {
   void observe(Periodic periodic) {
     periodic.every(TICK, "node-records", cluster.nodes()::readScheduling);
     periodic.every(TICK, "disk-reports", cluster.nodes().disks()::step);
+    periodic.every(TICK, "flush-reports", new FlushRecorder(cluster, clock)::step);
     periodic.every(TICK, "space-ledger", cluster.space()::trim);
     ReconcileLoop surveys =
         new ReconcileLoop("replica-survey", new ReplicaSurvey(cluster)::step, cluster.platform());

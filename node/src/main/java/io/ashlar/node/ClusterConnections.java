@@ -49,6 +49,7 @@ final class ClusterConnections implements AutoCloseable {
                 .status
                 .and(telemetry.claims)
                 .and(telemetry.disks)
+                .and(telemetry.flushes)
                 .and(memory)
                 .and(telemetry.progress)
                 .and(network)

@@ -1,6 +1,7 @@
 package io.ashlar.node;
 
 import io.ashlar.control.v1.Pool;
+import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.DiskClass;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.attach.Coordinators;
@@ -28,6 +29,7 @@ final class EngineSampler {
   private final NodeMetrics metrics;
   private final ProgressMonitor progress;
   private final DiskReporter disks;
+  private final FlushReporter flushes;
 
   /** By class; empty for a pool without disks. */
   private final Map<String, Optional<Pool>> reports = new ConcurrentSkipListMap<>();
@@ -43,8 +45,10 @@ final class EngineSampler {
       NodeMetrics metrics,
       ProgressMonitor progress,
       DiskReporter disks,
+      FlushReporter flushes,
       List<String> classes) {
     this.disks = disks;
+    this.flushes = flushes;
     this.progress = progress;
     this.loop = loop;
     this.metrics = metrics;
@@ -123,6 +127,10 @@ final class EngineSampler {
 
   private void sample(VolumeCoordinator coordinator) {
     progress.sample(coordinator);
-    coordinator.machine().view().ifPresent(view -> metrics.observe(view.volume(), coordinator));
+    Optional<VolumeView> view = coordinator.machine().view();
+    if (view.isPresent()) {
+      metrics.observe(view.get().volume(), coordinator);
+      flushes.sample(view.get().volume(), coordinator.machine().flushedVersion());
+    }
   }
 }

@@ -20,6 +20,7 @@ final class Telemetry {
   final NodeStatus status;
   final VolumeClaims claims;
   final DiskReporter disks;
+  final FlushReporter flushes;
   private final NodeResources node;
 
   Telemetry(NodeResources node) {
@@ -28,7 +29,9 @@ final class Telemetry {
     this.disks =
         new DiskReporter(
             node.level::current, by -> DiskMoves.stopSuperseded(node.stateDir.path(), by));
-    this.sampler = new EngineSampler(node.storeLoop, metrics, progress, disks, node.classesInUse);
+    this.flushes = new FlushReporter(node.clock);
+    this.sampler =
+        new EngineSampler(node.storeLoop, metrics, progress, disks, flushes, node.classesInUse);
     this.problems = new VolumeProblems(node.clock);
     this.status = new NodeStatus(node.level, problems);
     this.claims = new VolumeClaims(metrics::volumeIds, node.clock);

@@ -1,5 +1,7 @@
 package io.ashlar.controller.failover;
 
+import io.ashlar.controller.internal.health.Observations;
+import io.ashlar.controller.internal.health.Presence;
 import io.ashlar.controller.internal.observe.RestoreDetector;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Promise;
@@ -116,10 +118,22 @@ public final class Fencer {
   /** All answers, or those up to the first promise: the rest is not waited for. */
   private List<Answer> askUntilPromised(VolumeRecord record) {
     View view = MembershipRules.view(record.membership());
-    List<Member> members = record.membership().members().stream().filter(Member::inSync).toList();
+    List<Member> members =
+        record.membership().members().stream()
+            .filter(it -> it.inSync() && mayPromise(record, it))
+            .toList();
     List<Supplier<Answer>> calls = new ArrayList<>();
     members.forEach(member -> calls.add(() -> ask(record, member, view)));
-    return cluster.platform().concurrently(calls, Fencer::promised);
+    return calls.isEmpty() ? List.of() : cluster.platform().concurrently(calls, Fencer::promised);
+  }
+
+  /** Not if its old promise is the only evidence that it went back in time (I40). */
+  private boolean mayPromise(VolumeRecord record, Member member) {
+    Observations seen = cluster.nodes().observations();
+    return seen.presence(member) != Presence.STALE
+        || seen.replica(member, record.id())
+            .filter(it -> it.lacksWrites(record.membership()))
+            .isPresent();
   }
 
   private Answer ask(VolumeRecord record, Member member, View view) {

@@ -30,6 +30,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.DiskClass;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -88,7 +89,15 @@ final class ControlMapping {
             ImmutableIntArray.copyOf(info.getMeasuredSnapshotsList()),
             ImmutableLongArray.copyOf(info.getReclaimableBytesList())),
         DiskClass.orDefault(info.getPool()).intern(),
-        info.getNeedsSource());
+        info.getNeedsSource(),
+        info.hasHighestVersion()
+            ? Optional.of(
+                new ObservedReplica.Versions(
+                    info.getHighestVersion(),
+                    info.getWatermark(),
+                    info.getDurableVersion(),
+                    info.getClean()))
+            : Optional.empty());
   }
 
   static Copy copy(NodeId node, ReplicaInfo info) {

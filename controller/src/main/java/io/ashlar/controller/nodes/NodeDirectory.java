@@ -124,6 +124,9 @@ public final class NodeDirectory implements NodeLiveness {
     this.disks = new DiskRegistry(records, known, clock);
     this.claims = new ClaimedPools(disks, machines.flatMap(Machines::poolClaims));
     known.forEach(node -> add(node, findUsNanos));
+    for (NodeRecord node : known) {
+      node.flushes().forEach(mark -> observations.flushes().add(node.id(), mark));
+    }
     silentSoFar.addAll(heard.keySet());
     if (silentSoFar.isEmpty()) {
       allHeard.countDown();
@@ -218,7 +221,8 @@ public final class NodeDirectory implements NodeLiveness {
     }
     // Another state directory is another machine, which inherits no cordon or drain.
     return (old.stateDirId() == node.stateDirId() ? node.withScheduling(old.scheduling()) : node)
-        .withDisks(disks);
+        .withDisks(disks)
+        .withFlushes(old.flushes());
   }
 
   /**
@@ -519,6 +523,11 @@ public final class NodeDirectory implements NodeLiveness {
         .filter(it -> it.reachable() && !it.computeOnly())
         .map(NodeStatus::id)
         .collect(Collectors.toSet());
+  }
+
+  @Internal
+  public Records<NodeRecord> records() {
+    return records;
   }
 
   /** Which node has which disks. */

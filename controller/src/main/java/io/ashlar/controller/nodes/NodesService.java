@@ -20,6 +20,7 @@ import io.ashlar.model.internal.Feature;
 import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
@@ -131,6 +132,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     if (known) {
       nodes.faults().report(caller, request.getProblemsList());
       reportNetwork(caller, request);
+      reportFlushes(caller, request);
       if (request.hasDisks()) {
         nodes
             .disks()
@@ -174,6 +176,18 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                 : OptionalLong.empty());
     observer.onNext(reply.build());
     observer.onCompleted();
+  }
+
+  private void reportFlushes(NodeId caller, HeartbeatRequest request) {
+    if (features.isEmpty() || !Feature.DURABILITY.enabledAt(features.get().level())) {
+      return;
+    }
+    for (Map.Entry<String, Long> flushed : request.getFlushedMap().entrySet()) {
+      Optional<VolumeRecord> volume = VolumeKeys.ofId(flushed.getKey()).flatMap(volumes);
+      if (volume.isPresent() && volume.get().id().value().equals(flushed.getKey())) {
+        nodes.observations().flushes().report(caller, volume.get(), flushed.getValue());
+      }
+    }
   }
 
   private void reportNetwork(NodeId caller, HeartbeatRequest request) {

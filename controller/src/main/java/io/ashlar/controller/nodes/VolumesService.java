@@ -367,10 +367,13 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   }
 
   private VolumeView view(Versioned<VolumeRecord> volume) {
+    VolumeRecord known =
+        volumes.allows(Feature.DURABILITY)
+            ? nodes.observations().flushes().applyTo(volume.value())
+            : volume.value();
     VolumeView view =
         ControlMapping.volume(
-            new Versioned<>(volume.key(), volume.value(), revision(volume)),
-            this::replicationAddress);
+            new Versioned<>(volume.key(), known, revision(volume)), this::replicationAddress);
     if (volumes.allows(Feature.LINK_REPORTS)) {
       view =
           view.toBuilder()

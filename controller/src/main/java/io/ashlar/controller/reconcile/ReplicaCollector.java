@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.controller.internal.observe.DivergenceGuard;
 import io.ashlar.controller.internal.space.GoodReplicas;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Replica;
@@ -161,6 +162,10 @@ public final class ReplicaCollector {
   }
 
   private boolean delete(NodeId node, VolumeId volume, long replica, long incarnation) {
+    Optional<VolumeRecord> record = record(volume);
+    if (record.isPresent() && DivergenceGuard.keeps(cluster, record.get(), node, incarnation)) {
+      return false;
+    }
     try {
       cluster.agents().deleteReplica(node, volume, replica, incarnation);
       cluster.nodes().observations().replicaDeleted(node, volume);

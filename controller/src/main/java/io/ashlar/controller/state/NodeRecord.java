@@ -1,5 +1,6 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.controller.state.internal.FlushMark;
 import io.ashlar.controller.state.internal.RecordedDisks;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
  * @param instance random per start of its process
  * @param maxVolumes attach limit, 0 for none
  * @param scheduling by an operator; a node that registers anew keeps it
+ * @param flushes what its coordinators have reported beyond their volumes' records
  */
 public record NodeRecord(
     @StoredAs("id") NodeId id,
@@ -31,13 +33,63 @@ public record NodeRecord(
     @StoredAs("maxVolumes") int maxVolumes,
     @StoredAs("version") String version,
     @StoredAs("scheduling") Scheduling scheduling,
-    @StoredAs(value = "disks", since = 5) Optional<RecordedDisks> disks) {
+    @StoredAs(value = "disks", since = 5) Optional<RecordedDisks> disks,
+    @StoredAs(value = "flushes", since = 6) List<FlushMark> flushes) {
 
   public NodeRecord {
     scheduling = Objects.requireNonNullElse(scheduling, Scheduling.ACTIVE); // older ones lack it
     topology = new TreeMap<>(topology);
     pools = List.copyOf(pools);
     disks = Objects.requireNonNullElse(disks, Optional.empty());
+    flushes = flushes == null ? List.of() : List.copyOf(flushes);
+  }
+
+  /** With no flush reports. */
+  public NodeRecord(
+      NodeId id,
+      long stateDirId,
+      long instance,
+      String bootId,
+      SortedMap<String, String> topology,
+      List<PoolState> pools,
+      String agentAddress,
+      String replicationAddress,
+      int maxVolumes,
+      String version,
+      Scheduling scheduling,
+      Optional<RecordedDisks> disks) {
+    this(
+        id,
+        stateDirId,
+        instance,
+        bootId,
+        topology,
+        pools,
+        agentAddress,
+        replicationAddress,
+        maxVolumes,
+        version,
+        scheduling,
+        disks,
+        List.of());
+  }
+
+  @Internal
+  public NodeRecord withFlushes(List<FlushMark> next) {
+    return new NodeRecord(
+        id,
+        stateDirId,
+        instance,
+        bootId,
+        topology,
+        pools,
+        agentAddress,
+        replicationAddress,
+        maxVolumes,
+        version,
+        scheduling,
+        disks,
+        next);
   }
 
   /** With no recorded disks. */
@@ -82,7 +134,8 @@ public record NodeRecord(
         maxVolumes,
         version,
         scheduling,
-        Optional.of(next).filter(it -> !it.equals(RecordedDisks.NONE)));
+        Optional.of(next).filter(it -> !it.equals(RecordedDisks.NONE)),
+        flushes);
   }
 
   /** As a node registers. */
@@ -124,7 +177,8 @@ public record NodeRecord(
         maxVolumes,
         version,
         next,
-        disks);
+        disks,
+        flushes);
   }
 
   public NodeRecord withPools(List<PoolState> next) {
@@ -140,6 +194,7 @@ public record NodeRecord(
         maxVolumes,
         version,
         scheduling,
-        disks);
+        disks,
+        flushes);
   }
 }

@@ -6,6 +6,7 @@ import io.ashlar.control.v1.ShareReport;
 import io.ashlar.controller.internal.health.Corruption;
 import io.ashlar.controller.internal.health.Inventory;
 import io.ashlar.controller.internal.health.ObservedReplica;
+import io.ashlar.controller.internal.health.SnapshotSpace;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.space.ReplicaSizes;
@@ -106,6 +107,8 @@ final class CopyBench implements AutoCloseable {
   /** Addresses by node. */
   final Map<NodeId, List<Long>> corrupt = new HashMap<>();
 
+  final Map<NodeId, ObservedReplica.Versions> versions = new HashMap<>();
+  long mappedBytes;
   long instance = 1;
   final FakeOrchestrator kube = new FakeOrchestrator();
   final NodeDirectory nodes;
@@ -115,7 +118,8 @@ final class CopyBench implements AutoCloseable {
     store = new EmbeddedStore(folder.resolve("cluster.db"));
     nodes =
         new NodeDirectory(
-            new Records<>(store, Collection.NODES, NodeRecord.class),
+            new Records<>(
+                store, Collection.NODES, NodeRecord.class, level -> level <= featureLevel),
             () -> now,
             SILENCE,
             GRACE,
@@ -352,11 +356,14 @@ final class CopyBench implements AutoCloseable {
                           it.promisedEpoch(),
                           false,
                           false,
-                          0,
+                          mappedBytes,
                           0,
                           0,
                           corruption,
-                          false))
+                          SnapshotSpace.UNKNOWN,
+                          "default",
+                          false,
+                          Optional.ofNullable(versions.get(node))))
               .toList());
     }
 

@@ -2,6 +2,8 @@ package io.ashlar.controller.internal.attachment;
 
 import com.google.common.util.concurrent.Striped;
 import io.ashlar.controller.internal.health.Connectivity;
+import io.ashlar.controller.internal.health.Presence;
+import io.ashlar.controller.internal.health.VolumeHealth;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.replica.DetachedRepair;
@@ -30,6 +32,7 @@ final class AttachAdmission {
   /** Writes the record that attaches the volume to the node. Empty after a lost race. */
   Optional<VolumeRecord> admit(Versioned<VolumeRecord> volume, NodeStatus node, VolumeRecord next) {
     requireNotAbandoned(node.id());
+    requireCurrentReplica(volume.value());
     requireReachableReplicas(volume.value(), node.id());
     if (volume.value().membership().attachment().isEmpty()) {
       DetachedRepair.yieldTo(cluster, volume.value(), node.id());
@@ -52,6 +55,35 @@ final class AttachAdmission {
           "node %s has been unreachable for %d s: start it, or use the volume on another node",
           node,
           cluster.nodes().unreachableFor(node).toSeconds());
+    }
+  }
+
+  /**
+   * Coordinators refuse a stale replica too, but not those of 0.5.0. A volume that stays detached
+   * can also be promoted at once.
+   */
+  private void requireCurrentReplica(VolumeRecord record) {
+    VolumeHealth health = cluster.health().assess(record);
+    if (!health.loss().replicas().isEmpty()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s has no in-sync replica left: %s. Bring back its disks, or accept the loss as"
+              + " 'ashlar status' shows",
+          record.id(),
+          health.loss().replicas());
+    }
+    for (Member member : record.membership().members()) {
+      boolean stale =
+          member.inSync()
+              && cluster.nodes().observations().presence(member, record) == Presence.STALE;
+      if (stale && health.report().available() == 0) {
+        throw new RefusedException(
+            Kind.UNREACHABLE,
+            "volume %s waits for a node with a current replica, because %s. Start that node, or"
+                + " accept the loss as 'ashlar status' shows",
+            record.id(),
+            Presence.STALE.describe(member.node()));
+      }
     }
   }
 

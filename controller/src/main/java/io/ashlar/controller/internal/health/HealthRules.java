@@ -9,6 +9,8 @@ import io.ashlar.model.Address;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.Version;
+import io.ashlar.model.internal.Durability.Departure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -37,7 +39,7 @@ public final class HealthRules {
     if (record.exists()) {
       record.membership().members().stream()
           .filter(Member::inSync)
-          .forEach(member -> inSync.put(member, observations.presence(member)));
+          .forEach(member -> inSync.put(member, observations.presence(member, record)));
     }
   }
 
@@ -67,14 +69,19 @@ public final class HealthRules {
     DataLoss observed = observedLoss(remaining, corruption, reported);
     DataLoss recorded = DataLoss.of(record);
     DataLoss loss = (verified.isEmpty() ? recorded : recorded.withReplicaFound()).plus(observed);
+    List<Departure> diverged = record.membership().durable().withOnlyDiverged().departures();
     Optional<NodeId> promotable =
         verified.isEmpty() && unverified.isEmpty() ? promotable() : Optional.empty();
+    if (promotable.isEmpty()) {
+      promotable = holderOf(diverged).filter(nodes::isReachable);
+    }
     // Replicas agree on the corrupt blocks once all that can be repaired has been.
     boolean corruptionDiffers = corruption.stream().distinct().count() > 1;
 
     List<VolumeFault> faults = new ArrayList<>();
     reported.stream().filter(fault -> fault.kind() != Kind.DATA_LOST).forEach(faults::add);
     describe(loss, promotable)
+        .or(() -> describeDivergence(diverged))
         .ifPresent(detail -> faults.add(new VolumeFault(Kind.DATA_LOST, detail)));
     if (!defective.isEmpty() && loss.replicas().isEmpty()) {
       faults.add(new VolumeFault(Kind.REPLICA_MISSING, describe(defective)));
@@ -97,7 +104,8 @@ public final class HealthRules {
         repairable,
         !unverified.isEmpty()
             && unverified.stream().map(Member::node).allMatch(observations::isAwaited),
-        observations.isResyncStalled(record.id()));
+        observations.isResyncStalled(record.id()),
+        !diverged.isEmpty());
   }
 
   private List<Member> members(BiPredicate<Member, Presence> which) {
@@ -148,11 +156,55 @@ public final class HealthRules {
 
   private Optional<NodeId> promotable() {
     return record.membership().members().stream()
-        .filter(
-            member -> member.state() == ReplicaState.OUTDATED && nodes.isReachable(member.node()))
-        .filter(member -> observations.presence(member) == Presence.PRESENT)
-        .max(Comparator.comparingLong(Member::lastInSync))
+        .filter(this::isPromotable)
+        .max(Comparator.comparingLong(this::newestVersion))
         .map(Member::node);
+  }
+
+  private boolean isPromotable(Member member) {
+    if (!nodes.isReachable(member.node())) {
+      return false;
+    }
+    if (inSync.get(member) == Presence.STALE) {
+      return observations.replica(member, record.id()).filter(it -> !it.incomplete()).isPresent();
+    }
+    return member.state() == ReplicaState.OUTDATED
+        && observations.presence(member) == Presence.PRESENT;
+  }
+
+  /** What the node reports counts first, since its replica may have gone back in time. */
+  private long newestVersion(Member member) {
+    Optional<ObservedReplica> replica = observations.replica(member, record.id());
+    if (replica.isPresent() && replica.get().versions().isPresent()) {
+      return replica.get().reached();
+    }
+    return member.inSync() ? Version.NONE : member.lastInSync();
+  }
+
+  /** The node of the first of these replicas that is known, also if it was replaced. */
+  private Optional<NodeId> holderOf(List<Departure> diverged) {
+    for (Departure each : diverged) {
+      for (Member member : record.membership().members()) {
+        if (member.incarnation() == each.incarnation()) {
+          return Optional.of(member.node());
+        }
+      }
+      Optional<NodeId> holder = observations.holderOf(record.id(), each.incarnation());
+      if (holder.isPresent()) {
+        return holder;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> describeDivergence(List<Departure> diverged) {
+    if (diverged.isEmpty()) {
+      return Optional.empty();
+    }
+    String replica =
+        holderOf(diverged).map(it -> "the replica on " + it).orElse("a former replica");
+    return Optional.of(
+        replica + " has writes that the in-sync replicas never had, and is kept until you choose");
   }
 
   private static Optional<String> describe(DataLoss loss, Optional<NodeId> promotable) {

@@ -3,6 +3,7 @@ package io.ashlar.controller.internal.health;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -85,6 +87,7 @@ public final class Observations {
   private final Map<NodeId, Announcement> announcements = new ConcurrentHashMap<>();
   private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
   private final Map<NodeId, Lock> locks = new ConcurrentHashMap<>();
+  private final FlushReports flushes = new FlushReports();
   private volatile Set<VolumeId> stalledResyncs = Set.of();
   private volatile Consumer<NodeId> onDue = _ -> {};
 
@@ -96,6 +99,10 @@ public final class Observations {
   /** The listener is called, and must not block, when a heartbeat finds {@link #isDue} true. */
   public void onDue(Consumer<NodeId> listener) {
     onDue = listener;
+  }
+
+  public FlushReports flushes() {
+    return flushes;
   }
 
   /** A process has registered. If it is a new one, it may have other disks. */
@@ -130,6 +137,9 @@ public final class Observations {
     Report report = report(node);
     if (!isFresh(node, REFRESH)) {
       return true;
+    }
+    if (report.anomalies.defects.containsValue(Presence.STALE)) {
+      return true; // a promotion ends that without any change on the node
     }
     // An older node does not announce that a defect was repaired.
     return announced.version.isPresent()
@@ -171,8 +181,7 @@ public final class Observations {
       for (Member member : record.membership().members()) {
         if (record.exists() && member.node().equals(node)) {
           Presence presence =
-              Presence.of(
-                  member, record.membership().settled(), find(replicas, member, record.id()));
+              Presence.of(member, record.membership(), find(replicas, member, record.id()));
           if (presence.isDefect()) {
             defects.put(member.incarnation(), presence);
           }
@@ -239,6 +248,26 @@ public final class Observations {
     return defect != null
         ? defect
         : isFresh(member.node(), EXPIRY) ? Presence.PRESENT : Presence.UNKNOWN;
+  }
+
+  /** The same, but at once after an operator has accepted a stale replica. */
+  public Presence presence(Member member, VolumeRecord volume) {
+    Presence reported = presence(member);
+    if (reported != Presence.STALE) {
+      return reported;
+    }
+    Membership known = flushes.applyTo(volume).membership();
+    return Presence.of(member, known, replica(member, volume.id()));
+  }
+
+  /** The node that last reported this replica. Visits all nodes. */
+  Optional<NodeId> holderOf(VolumeId volume, long incarnation) {
+    for (NodeId node : new TreeSet<>(reports.keySet())) {
+      if (replicasOn(node, volume).stream().anyMatch(it -> it.incarnation() == incarnation)) {
+        return Optional.of(node);
+      }
+    }
+    return Optional.empty();
   }
 
   public Corruption corruption(Member member, VolumeId volume) {

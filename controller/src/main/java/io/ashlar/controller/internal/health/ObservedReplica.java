@@ -1,7 +1,12 @@
 package io.ashlar.controller.internal.health;
 
+import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.Durability.Departure;
+import io.ashlar.model.internal.StaleReplicaRules;
+import java.util.Optional;
 
 /**
  * A replica as its node last reported it.
@@ -11,6 +16,7 @@ import io.ashlar.model.internal.DiskClass;
  * @param storedBytes on the disks, after compression, without snapshots
  * @param snapshotBytes held only by snapshots, before compression
  * @param needsSource a clone that still reads its source
+ * @param versions empty up to 0.5.0
  */
 public record ObservedReplica(
     VolumeId volume,
@@ -24,7 +30,48 @@ public record ObservedReplica(
     Corruption corruption,
     SnapshotSpace snapshotSpace,
     String diskClass,
-    boolean needsSource) {
+    boolean needsSource,
+    Optional<Versions> versions) {
+
+  /**
+   * @param clean it has not lost power since it was last in sync
+   */
+  public record Versions(long highest, long watermark, long durable, boolean clean) {
+    public long reached() {
+      return Math.max(highest, watermark);
+    }
+  }
+
+  /** From a node that reports no versions. */
+  public ObservedReplica(
+      VolumeId volume,
+      long incarnation,
+      int promisedEpoch,
+      boolean incomplete,
+      boolean shardMissing,
+      long mappedBytes,
+      long storedBytes,
+      long snapshotBytes,
+      Corruption corruption,
+      SnapshotSpace snapshotSpace,
+      String diskClass,
+      boolean needsSource) {
+    this(
+        volume,
+        incarnation,
+        promisedEpoch,
+        incomplete,
+        shardMissing,
+        mappedBytes,
+        storedBytes,
+        snapshotBytes,
+        corruption,
+        snapshotSpace,
+        diskClass,
+        needsSource,
+        Optional.empty());
+  }
+
   /** In the default class, with no measured snapshots. */
   public ObservedReplica(
       VolumeId volume,
@@ -50,5 +97,32 @@ public record ObservedReplica(
         SnapshotSpace.UNKNOWN,
         DiskClass.DEFAULT,
         needsSource);
+  }
+
+  /** Whether it went back in time, if the record lists it as in sync (I40). */
+  public boolean isOlderThan(Membership record) {
+    return StaleReplicaRules.lacksPromise(record.settled(), promisedEpoch) || lacksWrites(record);
+  }
+
+  /** Whether that shows in its versions, which no later promise changes. */
+  public boolean lacksWrites(Membership record) {
+    return versions.isPresent()
+        && StaleReplicaRules.lacksWrites(record, versions.get().reached(), versions.get().clean());
+  }
+
+  /** Whether it went back in time after it left the in-sync set. */
+  public boolean isOlderThanItsDeparture(Member member) {
+    return StaleReplicaRules.isOlderThanItsDeparture(member, promisedEpoch, reached());
+  }
+
+  /** Whether it has synced writes that the replicas which stayed never had (I41). */
+  public boolean exceeds(Departure departure) {
+    return versions.isPresent()
+        && departure.isExceededBy(versions.get().highest(), versions.get().durable());
+  }
+
+  /** Unlimited if its node does not tell. */
+  long reached() {
+    return versions.map(Versions::reached).orElse(Long.MAX_VALUE);
   }
 }

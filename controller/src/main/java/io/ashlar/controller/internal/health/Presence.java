@@ -1,8 +1,8 @@
 package io.ashlar.controller.internal.health;
 
 import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.Version;
 import java.util.Optional;
 
 /** Whether a node holds a replica that the record names. */
@@ -24,9 +24,9 @@ public enum Presence {
   }
 
   /**
-   * @param settled from a record that was read before the node listed its replicas
+   * @param record read before the node listed its replicas
    */
-  static Presence of(Member member, long settled, Optional<ObservedReplica> listed) {
+  static Presence of(Member member, Membership record, Optional<ObservedReplica> listed) {
     Optional<ObservedReplica> replica =
         listed.filter(it -> it.incarnation() == member.incarnation());
     if (replica.isEmpty()) {
@@ -35,9 +35,7 @@ public enum Presence {
     if (replica.get().shardMissing()) {
       return replica.get().needsSource() ? CLONE_INCOMPLETE : SHARD_MISSING;
     }
-    return member.inSync() && replica.get().promisedEpoch() < Version.epoch(settled)
-        ? STALE
-        : PRESENT;
+    return member.inSync() && replica.get().isOlderThan(record) ? STALE : PRESENT;
   }
 
   public boolean isDefect() {

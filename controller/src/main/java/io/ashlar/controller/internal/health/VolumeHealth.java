@@ -11,9 +11,11 @@ import java.util.Optional;
  * @param report as status, API, CSI, events and metrics show it
  * @param observedLoss what the nodes report now
  * @param loss what the record should hold: the recorded loss, updated by the observations
- * @param promotable the node of the newest outdated replica that is there, if no in-sync one is
+ * @param promotable the node of the newest outdated replica that is there, if no in-sync one is;
+ *     otherwise that of a diverged replica
  * @param repairable a coordinator could repair a replica from the others
  * @param awaitingReports unverified only because a daemon or this controller has just started
+ * @param diverged a replica is kept, because it has writes that the in-sync ones never had
  */
 public record VolumeHealth(
     HealthReport report,
@@ -22,9 +24,22 @@ public record VolumeHealth(
     Optional<NodeId> promotable,
     boolean repairable,
     boolean awaitingReports,
-    boolean resyncStalled) {
+    boolean resyncStalled,
+    boolean diverged) {
+  /** Without a diverged replica. */
+  public VolumeHealth(
+      HealthReport report,
+      DataLoss observedLoss,
+      DataLoss loss,
+      Optional<NodeId> promotable,
+      boolean repairable,
+      boolean awaitingReports,
+      boolean resyncStalled) {
+    this(report, observedLoss, loss, promotable, repairable, awaitingReports, resyncStalled, false);
+  }
+
   public VolumeHealth withReport(HealthReport next) {
     return new VolumeHealth(
-        next, observedLoss, loss, promotable, repairable, awaitingReports, resyncStalled);
+        next, observedLoss, loss, promotable, repairable, awaitingReports, resyncStalled, diverged);
   }
 }

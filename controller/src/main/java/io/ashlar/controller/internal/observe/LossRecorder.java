@@ -5,13 +5,16 @@ import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
+import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
 import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,21 +58,31 @@ public final class LossRecorder implements AutoCloseable {
     } else {
       verifiedAtNanos.remove(key);
     }
-    if (!loss.equals(DataLoss.of(record))) {
-      VolumeRecord next = record.withLoss(loss);
-      if (cluster
-          .volumes()
-          .get(key)
-          .filter(it -> it.value().equals(record))
-          .flatMap(it -> cluster.volumes().swap(it, next))
-          .isPresent()) {
-        log.warn(
-            "data loss {} volume={} loss={}",
-            next.loss().isPresent() ? "recorded" : "cleared",
-            record.id(),
-            loss);
-      }
+    VolumeRecord next = withLastFlush(record).withLoss(loss);
+    if (next.equals(record)) {
+      return;
     }
+    Optional<Versioned<VolumeRecord>> stored = cluster.volumes().get(key);
+    boolean written =
+        stored.isPresent()
+            && stored.get().value().equals(record)
+            && cluster.volumes().swap(stored.get(), next).isPresent();
+    if (written && !loss.equals(DataLoss.of(record))) {
+      log.warn(
+          "data loss {} volume={} loss={}",
+          next.loss().isPresent() ? "recorded" : "cleared",
+          record.id(),
+          loss);
+    }
+  }
+
+  /** A coordinator that has vanished cannot record what it had flushed. */
+  private VolumeRecord withLastFlush(VolumeRecord record) {
+    Optional<CoordinatorRef> coordinator = record.membership().coordinator();
+    boolean runs = coordinator.isPresent() && cluster.nodes().isHeard(coordinator.get().node());
+    return runs || !cluster.volumes().allows(Feature.DURABILITY)
+        ? record
+        : cluster.nodes().observations().flushes().applyTo(record);
   }
 
   private boolean isVerificationDue(String key) {

@@ -48,7 +48,11 @@ public final class ReplicaSurvey {
     Lock lock = observations.lock(node);
     lock.lock();
     try {
-      List<VolumeRecord> records = cluster.volumesOn(node).stream().map(Versioned::value).toList();
+      List<VolumeRecord> records =
+          cluster.volumesOn(node).stream()
+              .map(Versioned::value)
+              .map(observations.flushes()::applyTo)
+              .toList();
       Inventory inventory = cluster.agents().inventory(node, observations.version(node));
       compareEpochs(node, records, inventory);
       observations.update(node, status.get().record().instance(), records, inventory);

@@ -75,7 +75,8 @@ public enum FindingCode {
       "They are repaired from other replicas. Replace the disk if this recurs.",
       "troubleshooting.md#a-disk-fails-or-corrupts-data"),
   DATA_LOST(
-      "No in-sync replica is left, or some blocks have no intact replica.",
+      "No current in-sync replica is left, an evicted replica has writes that the others never had,"
+          + " or some blocks have no intact replica.",
       "Bring back absent disks and nodes first. Otherwise restore a backup, promote an outdated"
           + " replica, or acknowledge the loss.",
       "troubleshooting.md#data-is-lost"),

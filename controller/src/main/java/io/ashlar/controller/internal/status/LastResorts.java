@@ -68,6 +68,12 @@ record LastResorts(Cluster cluster, Predicate<NodeId> lockedOut) {
       return Optional.empty();
     }
     VolumeHealth health = cluster.health().assess(volume);
+    if (cluster.isSure(volume) && health.diverged() && health.report().available() > 0) {
+      return Optional.of(
+          Action.Verb.VOLUME_ACKNOWLEDGE_LOSS
+              .with(volume.id())
+              .warning("An acknowledgement discards the writes that only the kept replica has."));
+    }
     if (cluster.isSure(volume) && health.report().available() > 0) {
       return Optional.of(
               Action.Verb.VOLUME_ACKNOWLEDGE_LOSS

@@ -87,6 +87,24 @@ final class VolumeFindings {
           new Rule(
               Severity.CRITICAL,
               FindingCode.DATA_LOST,
+              it -> it.assessed().diverged() && it.assessed().promotable().isPresent(),
+              "a replica with writes that the in-sync replicas never had, because they went back in"
+                  + " time",
+              "Ashlar keeps both until you choose. 'ashlar volume acknowledge-loss' discards those"
+                  + " writes. To return to them, which discards what was written since, detach the"
+                  + " volume and run:",
+              "ashlar volume promote VOLUME NODE"),
+          new Rule(
+              Severity.CRITICAL,
+              FindingCode.DATA_LOST,
+              it -> it.assessed().diverged(),
+              "lost writes that only an absent replica has",
+              "Bring back that replica's node to choose between them. Otherwise accept the loss"
+                  + " with 'ashlar volume acknowledge-loss'.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              FindingCode.DATA_LOST,
               it -> it.health().has(VolumeFault.Kind.DATA_LOST),
               "lost data in blocks that no replica has intact",
               "Bring back any absent replica. Otherwise restore from a backup, overwrite the"

@@ -15,9 +15,13 @@ import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
+import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.Durability;
+import io.ashlar.model.internal.Durability.Departure;
+import io.ashlar.model.internal.Feature;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -64,7 +68,8 @@ final class LossResolver {
               it ->
                   it.incarnation() == former.get().incarnation()
                       && it.lineage() == membership.lineage()
-                      && it.promisedEpoch() <= membership.epoch()
+                      && (it.promisedEpoch() <= membership.epoch()
+                          || membership.durable().isDiverged(it.incarnation()))
                       && membership.member(it.replica()).isEmpty())
           .findFirst()
           .map(
@@ -104,10 +109,26 @@ final class LossResolver {
               + " volume",
           record.id());
     }
+    if (hasDiverged(record)) {
+      return withoutDiverged(record);
+    }
     if (!loss.hasLostBlocks()) {
       throw new RefusedException(Kind.WRONG_STATE, "volume %s has no known loss", record.id());
     }
     return record.withLoss(loss.withBlocksAcknowledged());
+  }
+
+  private static boolean hasDiverged(VolumeRecord record) {
+    return record.membership().durable().departures().stream().anyMatch(Departure::diverged);
+  }
+
+  /** The diverged replicas are then resynced or deleted like any others. */
+  private static VolumeRecord withoutDiverged(VolumeRecord record) {
+    Durability next = record.membership().durable();
+    for (Departure each : next.withOnlyDiverged().departures()) {
+      next = next.withoutDeparture(each.incarnation());
+    }
+    return record.withMembership(record.membership().withDurable(next));
   }
 
   private VolumeRecord promoted(VolumeRecord record, NodeId node, boolean writerIsGone) {
@@ -119,10 +140,11 @@ final class LossResolver {
                 () ->
                     new RefusedException(
                         Kind.NOT_FOUND, "volume %s has no replica on %s", record.id(), node));
-    if (chosen.inSync() && !cluster.health().isDefective(chosen)) {
+    Presence presence = cluster.nodes().observations().presence(chosen, record);
+    if (chosen.inSync() && !presence.isDefect()) {
       return record;
     }
-    String blockingReason = blockingReason(record, chosen, writerIsGone);
+    String blockingReason = blockingReason(record, chosen, presence, writerIsGone);
     if (!blockingReason.isEmpty()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -131,16 +153,43 @@ final class LossResolver {
           node,
           blockingReason);
     }
-    return record.promoted(
-        chosen.replica(), new RecordRecovery(cluster).completeSnapshots(record, chosen));
+    return accepted(record, chosen);
   }
 
-  private String blockingReason(VolumeRecord record, Member chosen, boolean writerIsGone) {
-    Presence presence = cluster.nodes().observations().presence(chosen);
-    if (presence.isDefect()) {
-      return "it is " + presence.text();
+  private VolumeRecord accepted(VolumeRecord record, Member chosen) {
+    Optional<ObservedReplica> seen = cluster.nodes().observations().replica(chosen, record.id());
+    Membership membership = record.membership();
+    // What an image has in common with the others is unknown, so they are compared in full.
+    boolean reverted =
+        chosen.inSync() || (seen.isPresent() && seen.get().isOlderThanItsDeparture(chosen));
+    Member outdated =
+        reverted ? chosen.withState(ReplicaState.OUTDATED).withLastInSync(Version.NONE) : chosen;
+    membership = membership.withMember(chosen.replica(), _ -> outdated);
+    if (seen.isPresent() && seen.get().promisedEpoch() > membership.epoch()) {
+      membership = MembershipRules.aboveEpoch(membership, seen.get().promisedEpoch());
     }
-    if (chosen.state() != ReplicaState.OUTDATED) {
+    if (cluster.volumes().allows(Feature.DURABILITY)) {
+      membership = membership.withDurable(Durability.restartedAt(membership.epoch()));
+    }
+    VolumeRecord next =
+        record
+            .withMembership(membership)
+            .promoted(
+                chosen.replica(), new RecordRecovery(cluster).completeSnapshots(record, outdated));
+    // An image may also have missed a resize.
+    return reverted ? next.respecified(record.spec()) : next;
+  }
+
+  private String blockingReason(
+      VolumeRecord record, Member chosen, Presence presence, boolean writerIsGone) {
+    if (presence == Presence.STALE) {
+      Optional<ObservedReplica> seen = cluster.nodes().observations().replica(chosen, record.id());
+      if (seen.isEmpty() || seen.get().incomplete()) {
+        return "it went back to the middle of a resync";
+      }
+    } else if (presence.isDefect()) {
+      return "it is " + presence.text();
+    } else if (chosen.state() != ReplicaState.OUTDATED) {
       return "it is incomplete (" + chosen.state() + ")";
     }
     Optional<Member> better =
@@ -148,7 +197,7 @@ final class LossResolver {
             .filter(member -> member.inSync() && cluster.nodes().isReachable(member.node()))
             .filter(member -> !cluster.health().isDefective(member))
             .findFirst();
-    if (better.isPresent()) {
+    if (better.isPresent() && !record.membership().durable().isDiverged(chosen.incarnation())) {
       return "the replica on " + better.get().node() + " is in sync and reachable";
     }
     if (record.membership().inUse()) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.internal;
 
+import io.ashlar.controller.internal.observe.DivergenceGuard;
 import io.ashlar.controller.internal.observe.OutOfSync;
 import io.ashlar.controller.internal.space.Account;
 import io.ashlar.controller.internal.space.Claim;
@@ -104,6 +105,8 @@ public final class CopyWatchdog {
         health.has(VolumeFault.Kind.DATA_LOST) || health.has(VolumeFault.Kind.CORRUPT_BLOCKS);
     return cluster.isSure(volume)
         && !(copy.member().lastInSync() > 0 && corrupt)
+        && !DivergenceGuard.keeps(
+            cluster, volume, copy.member().node(), copy.member().incarnation())
         && GoodReplicas.anyConfirmed(cluster, volume, _ -> true);
   }
 

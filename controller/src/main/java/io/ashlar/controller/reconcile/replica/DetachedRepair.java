@@ -106,6 +106,7 @@ public final class DetachedRepair {
                 member ->
                     !member.inSync()
                         && member.state() != ReplicaState.FAILED
+                        && !record.membership().durable().isDiverged(member.incarnation())
                         && cluster.nodes().isReachable(member.node()));
   }
 

@@ -46,6 +46,8 @@ final class ReplicaInventory {
       long mappedBytes,
       long storedBytes,
       long snapshotBytes,
+      long highestVersion,
+      long watermark,
       SnapshotSpace space) {
     boolean differsSignificantly(Sample old) {
       long bytes = storedBytes + snapshotBytes;
@@ -161,6 +163,8 @@ final class ReplicaInventory {
         store.mappedBlocks() * Blocks.BLOCK_BYTES,
         store.storedBytes(),
         store.snapshotBlocks() * Blocks.BLOCK_BYTES,
+        store.highestVersion(),
+        machine.watermark(),
         space);
   }
 
@@ -224,6 +228,8 @@ final class ReplicaInventory {
         .setStoredBytes(sample.storedBytes)
         .setSnapshotBytes(sample.snapshotBytes)
         .setDurableVersion(machine.durableVersion())
+        .setHighestVersion(sample.highestVersion)
+        .setWatermark(sample.watermark)
         .setSizeBytes(meta.sizeBytes())
         .setNeedsSource(condition.needsSource)
         .setCorruptBlocks(condition.corrupt.size())

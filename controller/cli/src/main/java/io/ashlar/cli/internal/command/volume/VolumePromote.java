@@ -18,6 +18,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Gives up lost in-sync replicas and their newer writes, and continues from an outdated one.",
       "Writes and snapshots since it fell out of sync are lost. The volume must be detached.",
+      "It also accepts a replica that was restored from an image, or one that was kept for its"
+          + " writes.",
       "To activate a standby, use 'backup promote' instead.",
       "Example: ashlar volume salvage data node2"
     })
