@@ -68,9 +68,33 @@ export function AdoptDisks({ from, to }: { from: string; to: string }) {
   return (
     <ActionDialog title={`Adopt the disks of ${from}`} verb="Adopt disks" destructive confirmation={from} run={run}>
       <p>
-        Node {to} takes over the disks and their replicas, and {from} is removed from the cluster. Do this only if the
-        old machine is off and stays off.
+        Node {to} takes over the disks and their replicas. Do this only if the old machine stays off, in which case it
+        is removed from the cluster, or if it was reinstalled.
       </p>
+    </ActionDialog>
+  );
+}
+
+export function AcknowledgeDisks({ name, warning }: { name: string; warning?: string }) {
+  const run = async () => {
+    await change("POST", path`/nodes/${name}/acknowledge-disks`);
+    return `Acknowledged the disks of ${name}`;
+  };
+  return (
+    <ActionDialog title={`Acknowledge the disks of ${name}`} verb="Acknowledge" destructive run={run}>
+      <p>No disk or volume is changed. {warning}</p>
+    </ActionDialog>
+  );
+}
+
+export function SetClusterId({ id }: { id: string }) {
+  const run = async () => {
+    await change("PUT", "/recovery/cluster-id", { id } satisfies Schemas["ClusterId"]);
+    return `The cluster's id is ${id}`;
+  };
+  return (
+    <ActionDialog title={`Continue cluster ${id}`} verb="Set id" run={run}>
+      <p>The nodes of that cluster rejoin. No disk or volume is changed.</p>
     </ActionDialog>
   );
 }

@@ -5,7 +5,7 @@ import { Command } from "../components/Command";
 import { ActionButton } from "./ActionDialog";
 import { BackUp, DeleteBackup, VerifyBackup } from "./backups";
 import { AddDisk, DrainDisk, RemoveDisk } from "./disks";
-import { AdoptDisks, ChangeScheduling, RemoveNode } from "./nodes";
+import { AcknowledgeDisks, AdoptDisks, ChangeScheduling, RemoveNode, SetClusterId } from "./nodes";
 import { CancelOperation } from "./operations";
 import { AcknowledgeLoss, ForceDetach, ForcePromotion, RecoverRecords, RepeatRollback, Salvage } from "./recovery";
 import { DeleteSchedule, RetrySchedule } from "./schedules";
@@ -47,6 +47,8 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
       return ["Verify backup", async () => <VerifyBackup backup={await backup()} />];
     case "cluster recover":
       return ["Recover volumes", async () => <RecoverRecords />];
+    case "cluster set-id":
+      return ["Readmit the nodes", async () => <SetClusterId id={id} />];
     case "disk add":
       return [
         `Add a disk to ${option("--node")}`,
@@ -56,6 +58,8 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
       return ["Drain disk", async () => <DrainDisk disk={await disk()} draining />];
     case "disk remove":
       return ["Remove disk", async () => <RemoveDisk disk={await disk()} />];
+    case "node acknowledge-disks":
+      return ["Acknowledge disks", async () => <AcknowledgeDisks name={id} warning={warning} />];
     case "node adopt":
       return [`Adopt the disks of ${id}`, async () => <AdoptDisks from={id} to={option("--on")} />];
     case "node delete":

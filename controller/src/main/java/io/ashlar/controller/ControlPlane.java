@@ -11,6 +11,7 @@ import io.ashlar.controller.http.ControllerMetrics;
 import io.ashlar.controller.internal.declared.ClaimScheduleReconciler;
 import io.ashlar.controller.internal.declared.OperationReconciler;
 import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.internal.node.ClusterIdService;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.operation.StallDetector;
 import io.ashlar.controller.internal.ports.Periodic;
@@ -24,6 +25,7 @@ import io.ashlar.controller.internal.status.DependencyFindings;
 import io.ashlar.controller.internal.status.DriverRegistrations;
 import io.ashlar.controller.internal.status.KeyFindings;
 import io.ashlar.controller.internal.status.MetadataStatus;
+import io.ashlar.controller.internal.status.StartFindings;
 import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.internal.volume.VolumeLookup;
@@ -89,6 +91,7 @@ final class ControlPlane {
   final BackupLoops backupLoops;
   final StatusService status;
   final NodesService nodesService;
+  final ClusterIdService clusterIds;
   final VolumesService volumesService;
 
   /** Where nodes find all controllers; empty if there is only this one. */
@@ -154,6 +157,7 @@ final class ControlPlane {
     controllers = startPresence();
     ClusterIdentity identity = new ClusterIdentity(store, platform.rng()::nextLong);
     nodesService = nodesService(identity);
+    clusterIds = new ClusterIdService(cluster, identity);
     leader = leaderRole();
     election = backend.election();
     Catalog catalog = parts.add(new Catalog(store, features::reached));
@@ -193,6 +197,7 @@ final class ControlPlane {
             tasks.unguarded()::overdue,
             tasks.fileSystems()::overdue);
     backend.resources().ifPresent(it -> startDeclared(it, store, claims.orElseThrow()));
+    status.include(() -> StartFindings.ofRefusals(clusterIds));
     reportDependencies();
     reportStalls(claims);
     backend.orchestrator().map(Orchestrator::machines).ifPresent(this::reportRegistrations);

@@ -194,7 +194,8 @@ public final class Controller implements AutoCloseable {
             backend.orchestrator().map(Orchestrator::claims),
             backend.claimUsers(),
             Optional.of(plane.backups.waiting(API_WAIT)),
-            plane.integrations.keyCopies());
+            plane.integrations.keyCopies(),
+            Optional.of(plane.clusterIds));
     api =
         parts.add(
             new ApiServer(

@@ -12,6 +12,7 @@ import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.expand.AutoExpander;
 import io.ashlar.controller.internal.expand.FileSystemSurvey;
 import io.ashlar.controller.internal.node.AdoptionReconciler;
+import io.ashlar.controller.internal.node.StartReconciler;
 import io.ashlar.controller.internal.observe.FlushRecorder;
 import io.ashlar.controller.internal.observe.LossRecorder;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
@@ -135,6 +136,7 @@ final class PeriodicTasks {
     term.every(TICK, "recovery-catalog", new CatalogPublisher(cluster, events)::step);
     term.every(TICK.dividedBy(2), "trash", new TrashCollector(cluster, events)::step);
     term.every(TICK, "adoptions", new AdoptionReconciler(cluster, events)::step);
+    term.every(TICK, "node-starts", new StartReconciler(cluster, events)::step);
     leadRewinds(term);
     claimObjects.ifPresent(it -> leadReplacements(term, it));
     claimObjects.ifPresent(

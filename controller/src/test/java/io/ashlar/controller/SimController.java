@@ -3,6 +3,7 @@ package io.ashlar.controller;
 import io.ashlar.control.HostPort;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.BackupEnvironment;
+import io.ashlar.controller.internal.node.ClusterIdService;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.resource.DeclaredResources;
@@ -110,6 +111,10 @@ public final class SimController {
 
   public NodesService nodes() {
     return plane.nodesService;
+  }
+
+  public ClusterIdService clusterIds() {
+    return plane.clusterIds;
   }
 
   public VolumesService volumes() {

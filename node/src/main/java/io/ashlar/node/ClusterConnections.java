@@ -1,7 +1,9 @@
 package io.ashlar.node;
 
 import io.ashlar.control.HostPort;
+import io.ashlar.control.v1.FailedStart;
 import io.ashlar.control.v1.NodeAddress;
+import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.net.NettyTransport;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.agent.Enrolment;
@@ -23,6 +25,7 @@ final class ClusterConnections implements AutoCloseable {
   final ControllerClient controller;
   final StorageNetwork network;
   private final Optional<Enrolment> enrolment;
+  private final RegisterRequest registration;
 
   ClusterConnections(NodeResources node, Telemetry telemetry, NodeMemory memory, String version)
       throws IOException, InterruptedException {
@@ -37,11 +40,12 @@ final class ClusterConnections implements AutoCloseable {
             node.config.replicationListen(),
             new GatewayFiles(node.config.holderSocket().toAbsolutePath().resolveSibling("nfs")));
     Consumer<List<NodeAddress>> peers = new PeerAddresses(transport)::update;
+    this.registration = setup.registration(node.rng.nextLong(), version, network.address());
     this.controller =
         new ControllerClient(
             node.config.controllers().stream().map(HostPort::toString).toList(),
             address -> ControlPlaneSetup.channel(address, tls),
-            setup.registration(node.rng.nextLong(), version, network.address()),
+            registration,
             telemetry.sampler::pools,
             peers.andThen(network::learn),
             new SeenStoreAge(node.stateDir.path().resolve("store-age"), node.dependencies),
@@ -55,6 +59,20 @@ final class ClusterConnections implements AutoCloseable {
                 .and(network)
                 .and(enrolment.isPresent() ? enrolment.get() : HeartbeatListener.NONE));
     controller.start();
+  }
+
+  /** The cluster that the disks name, if the state directory names none. */
+  String diskClusterId() {
+    return registration.getDiskClusterId();
+  }
+
+  /** Ends the heartbeats, and tells the controllers why. Blocks. */
+  void reportFailedStart(String reason) {
+    controller.close();
+    FailedStarts.report(
+        FailedStart.newBuilder().setNode(registration).setReason(reason).build(),
+        setup.config().controllers().stream().map(HostPort::toString).toList(),
+        tls);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.ashlar.node;
 
+import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.StartRules;
 import io.ashlar.node.disk.NoDeviceException;
 import io.ashlar.node.disk.SmallFile;
 import io.ashlar.node.internal.adoption.AdoptionService;
@@ -15,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -79,28 +82,29 @@ final class DiskMoves implements AutoCloseable {
   }
 
   /** Ends the process at once: its volumes would serve data that is no longer current. */
-  static void stopSuperseded(Path stateDir, String adopter) {
+  static void stopSuperseded(Path stateDir, NodeId self, String adopter) {
     try {
       SmallFile.replace(stateDir.resolve(SUPERSEDED), adopter.getBytes(StandardCharsets.UTF_8));
     } catch (IOException failed) {
       LOG.warn("event=superseded_not_stored reason=\"{}\"", failed.toString());
     }
-    LOG.error("event=superseded reason=\"{}\"", explanation(stateDir, adopter));
+    LOG.error("event=superseded reason=\"{}\"", explanation(stateDir, self, adopter));
     Runtime.getRuntime().halt(1);
   }
 
-  static void requireNotSuperseded(Path stateDir) throws IOException {
+  static void requireNotSuperseded(Path stateDir, NodeId self) throws IOException {
     Path file = stateDir.resolve(SUPERSEDED);
     if (Files.exists(file)) {
-      throw new NoDeviceException(explanation(stateDir, Files.readString(file)));
+      throw new NoDeviceException(explanation(stateDir, self, Files.readString(file)));
     }
   }
 
-  private static String explanation(Path stateDir, String adopter) {
-    return ("node %s has adopted this node's disks, so those here must not be used. They were not"
-            + " erased: if it adopted copies that were taken while this node ran, these may hold"
-            + " later writes. To rejoin the cluster, detach or erase them, and delete %s")
-        .formatted(adopter, stateDir);
+  private static String explanation(Path stateDir, NodeId self, String adopter) {
+    StartRules.Row row =
+        StartRules.decide(
+            new StartRules.Facts(StartRules.Name.ADOPTED, StartRules.Directory.OWN, Set.of()));
+    return "node %s has adopted this node's disks, so those here must not be used. %s. The state directory is %s"
+        .formatted(adopter, row.advice(self, adopter), stateDir);
   }
 
   /** Call once the pools are closed, before the last heartbeat. */

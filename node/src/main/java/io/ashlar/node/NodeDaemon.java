@@ -1,6 +1,8 @@
 package io.ashlar.node;
 
+import io.ashlar.model.internal.Feature;
 import io.ashlar.node.admin.DisksService;
+import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.kubelet.RegistrationOptions;
 import io.ashlar.node.pool.Opening;
 import io.ashlar.node.rehearsal.Rehearsal;
@@ -8,6 +10,7 @@ import io.ashlar.seal.NativeCodecs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,21 +45,35 @@ final class NodeDaemon implements AutoCloseable {
   private final LocalEndpoints endpoints;
 
   static NodeDaemon start(NodeConfig config) throws IOException, InterruptedException {
-    return new NodeDaemon(config);
+    AtomicReference<ClusterConnections> connected = new AtomicReference<>();
+    try {
+      return new NodeDaemon(config, connected);
+    } catch (IOException | RuntimeException failed) {
+      if (connected.get() != null) {
+        connected.get().reportFailedStart(Remedies.explain(failed));
+      }
+      throw failed;
+    }
   }
 
-  private NodeDaemon(NodeConfig config) throws IOException, InterruptedException {
+  private NodeDaemon(NodeConfig config, AtomicReference<ClusterConnections> connected)
+      throws IOException, InterruptedException {
     LOG.info("event=starting node={} data_loops={}", config.node(), config.scheduling().loops());
     config.kubelet().ifPresent(RegistrationOptions::requireFolder);
     Opening<String> codecs = Opening.begin("codecs-loading", NativeCodecs::load);
-    DiskMoves.requireNotSuperseded(config.stateDir());
+    DiskMoves.requireNotSuperseded(config.stateDir(), config.node());
     this.node = new NodeResources(config);
     Telemetry telemetry = new Telemetry(node);
     Probes probes = new Probes(config, telemetry);
     PendingDisks pendingDisks = new PendingDisks(node);
     this.cluster = new ClusterConnections(node, telemetry, pendingDisks.memory, VERSION);
+    connected.set(cluster);
     this.engine =
-        new Engine(node, cluster, pendingDisks.await(cluster.controller), telemetry.problems);
+        new Engine(
+            node,
+            cluster,
+            pendingDisks.await(cluster.controller, cluster.diskClusterId()),
+            telemetry.problems);
     this.devices = new VolumeDevices(node, cluster.controller, engine, telemetry.metrics);
     cluster.network.start(engine::listen, cluster.controller::advertise);
     LOG.info("event=codecs_loaded {}", codecs.result());
@@ -76,7 +93,22 @@ final class NodeDaemon implements AutoCloseable {
     this.endpoints = new LocalEndpoints(config, VERSION, mounts.csi, disks, probes, telemetry);
     telemetry.status.started(mounts.local::deadMounts);
     devices.frontEnds.report();
+    Thread.ofVirtual().name("node-name").start(this::keepName);
     LOG.info("event=ready node={}", config.node());
+  }
+
+  /** A new node learns the feature level only from its first heartbeats. */
+  private void keepName() {
+    try {
+      while (!Feature.NODE_IDENTITY.enabledAt(node.level.current())) {
+        Thread.sleep(Duration.ofSeconds(1));
+      }
+      node.stateDir.keepName(node.config.node());
+    } catch (IOException failed) {
+      LOG.warn("event=name_not_stored reason=\"{}\"", failed.toString());
+    } catch (InterruptedException ending) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Exercises the data path while an AOT cache is recorded. */

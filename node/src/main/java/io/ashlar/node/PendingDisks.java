@@ -1,6 +1,7 @@
 package io.ashlar.node;
 
 import io.ashlar.control.v1.AdoptRequest;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
 import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.ControllerClient;
@@ -48,8 +49,26 @@ final class PendingDisks {
     this.opening = node.stateDir.cluster().map(id -> Opening.begin("disk-opening", () -> open(id)));
   }
 
-  Opened await(ControllerClient controller) throws IOException, InterruptedException {
-    return opening.isPresent() ? opening.get().result() : open(awaitClusterId(controller));
+  /**
+   * @param diskClusterId the cluster that the node's disks name, or empty
+   */
+  Opened await(ControllerClient controller, String diskClusterId)
+      throws IOException, InterruptedException {
+    if (opening.isPresent()) {
+      return opening.get().result();
+    }
+    String id = awaitClusterId(controller);
+    // If the disks refuse this id, the next start must be free to learn another one.
+    boolean disputed = !diskClusterId.isEmpty() && !diskClusterId.equals(id);
+    if (!disputed) {
+      node.stateDir.keepCluster(id);
+    }
+    controller.claimedPoolTaken();
+    Opened opened = open(id);
+    if (disputed) {
+      node.stateDir.keepCluster(id);
+    }
+    return opened;
   }
 
   private String awaitClusterId(ControllerClient controller)
@@ -64,8 +83,6 @@ final class PendingDisks {
             node.config.poolClaims().get(),
             inherited.get());
       }
-      node.stateDir.keepCluster(id);
-      controller.claimedPoolTaken();
       return id;
     } catch (ExecutionException e) {
       throw new IOException("cannot learn the cluster's id", e);
@@ -77,6 +94,12 @@ final class PendingDisks {
     Map<String, DiskOpening> located =
         opening(node, memory, clusterId, DiskClass.DEFAULT)
             .withOtherClasses(name -> opening(node, memory, clusterId, name));
+    Optional<NodeId> lastName = node.stateDir.name();
+    if (lastName.isPresent()) {
+      for (DiskOpening each : located.values()) {
+        each.requireOwnDirectory(lastName.get());
+      }
+    }
     Map<String, DiskOpening> postponed = new TreeMap<>();
     OpeningPools pending = new OpeningPools();
     for (Map.Entry<String, DiskOpening> each : located.entrySet()) {

@@ -1,6 +1,7 @@
 package io.ashlar.node;
 
 import io.ashlar.env.Rng;
+import io.ashlar.model.NodeId;
 import io.ashlar.node.disk.SmallFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -20,6 +21,7 @@ final class StateDir implements AutoCloseable {
   private static final long LOCK_RETRY_MILLIS = 50;
   private static final int LOCK_TRIES = 600;
   private static final String CLUSTER = "cluster";
+  private static final String NAME = "name";
   private static final Pattern ID = Pattern.compile("\\p{XDigit}{1,16}");
 
   private final Path path;
@@ -100,6 +102,22 @@ final class StateDir implements AutoCloseable {
   /** Keeps it durably: what is on the disks is believed by it. */
   void keepCluster(String cluster) throws IOException {
     SmallFile.replace(path.resolve(CLUSTER), cluster.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** The node that last started with it. Only refines a refusal, so a corrupt file says nothing. */
+  Optional<NodeId> name() throws IOException {
+    Path file = path.resolve(NAME);
+    try {
+      return Files.exists(file) ? Optional.of(new NodeId(read(file))) : Optional.empty();
+    } catch (IllegalArgumentException corrupt) {
+      return Optional.empty();
+    }
+  }
+
+  void keepName(NodeId node) throws IOException {
+    if (!name().equals(Optional.of(node))) {
+      SmallFile.replace(path.resolve(NAME), node.value().getBytes(StandardCharsets.US_ASCII));
+    }
   }
 
   long id() {

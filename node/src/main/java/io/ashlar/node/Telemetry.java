@@ -28,7 +28,8 @@ final class Telemetry {
     this.progress = new ProgressMonitor(node.config.node(), node.dependencies, node.clock, metrics);
     this.disks =
         new DiskReporter(
-            node.level::current, by -> DiskMoves.stopSuperseded(node.stateDir.path(), by));
+            node.level::current,
+            by -> DiskMoves.stopSuperseded(node.stateDir.path(), node.config.node(), by));
     this.flushes = new FlushReporter(node.clock);
     this.sampler =
         new EngineSampler(node.storeLoop, metrics, progress, disks, flushes, node.classesInUse);

@@ -55,6 +55,7 @@ final class PoolsTest {
   private static final String RULE = "--disk-class=fast:path=.*/nvme.*";
 
   @TempDir Path folder;
+  private String name = "n1";
 
   @BeforeEach
   void createState() throws IOException {
@@ -90,7 +91,7 @@ final class PoolsTest {
       List<String> all =
           new ArrayList<>(
               List.of(
-                  "--node-id=n1",
+                  "--node-id=" + name,
                   "--plain-text",
                   "--data-loops=1",
                   "--map-cache=64M",
@@ -101,7 +102,7 @@ final class PoolsTest {
       node = new NodeResources(options.config());
       try {
         node.stateDir.keepCluster("00000000000000c1");
-        PendingDisks.Opened opened = new PendingDisks(node).await(null);
+        PendingDisks.Opened opened = new PendingDisks(node).await(null, "");
         node.loops.confinePools();
         pools = new Pools(node, opened, this::ports);
         pools.awaitAll();
@@ -361,6 +362,23 @@ final class PoolsTest {
   }
 
   @Test
+  void aRenamedMachineIsToldItsNameAndHowToKeepTheNewOne() throws Exception {
+    String disk = disk("sda");
+    try (Life life = new Life(disk)) {
+      life.node.stateDir.keepName(life.node.config.node());
+    }
+    name = "n2";
+    assertThatThrownBy(() -> new Life(disk))
+        .hasMessageContainingAll("as node n1 again", "ashlar node adopt n1 --on n2");
+
+    // Earlier releases do not record the name.
+    Files.delete(folder.resolve("state/name"));
+    assertThatThrownBy(() -> new Life(disk))
+        .hasMessageContainingAll("belongs to node n1", "ashlar node adopt n1 --on n2")
+        .hasMessageNotContaining("blank disk");
+  }
+
+  @Test
   void aDiskChangesItsClassOnlyAfterItWasRemoved() throws Exception {
     String[] flags = {disk("sda"), disk("nvme0"), RULE};
     Path sda = folder.resolve("sda");
@@ -374,8 +392,7 @@ final class PoolsTest {
           .hasMessageContaining("holds 1 replicas");
       life.delete(1);
       life.disks.remove(life.id("sda"));
-      assertThatThrownBy(() -> life.disks.remove(life.id("nvme0")))
-          .hasMessageContaining("only one of this node");
+
       assertThat(life.disks.add(sda, 0, false, Optional.of("bulk")).disk().state())
           .isEqualTo(State.IN_USE);
     }

@@ -84,9 +84,8 @@ public final class StoreFormat {
       requireNoSignatures(disk, pool);
     } else if (!found.get().serves(wanted)) {
       throw new StoreOpenException(
-          "the disk belongs to %s, but this is %s; if it is this node's disk, restore"
-              + " the original --node-id and state directory",
-          owner(found.get()), owner(wanted));
+          "the disk belongs to %s, but this is %s; %s",
+          owner(found.get()), owner(wanted), remedy(found.get(), wanted));
     }
     return found;
   }
@@ -110,6 +109,16 @@ public final class StoreFormat {
               old.checkpoint()));
       disk.syncNow();
     }
+  }
+
+  private static String remedy(DiskIdentity found, DiskIdentity wanted) {
+    String restore =
+        "if it is this node's disk, restore the original --node-id and state directory";
+    if (!found.cluster().equals(wanted.cluster()) || found.node().equals(wanted.node())) {
+      return restore;
+    }
+    return "to take it over with its replicas, run \"ashlar node adopt %s --on %s\"; %s"
+        .formatted(found.node(), wanted.node(), restore);
   }
 
   private static String owner(DiskIdentity disk) {

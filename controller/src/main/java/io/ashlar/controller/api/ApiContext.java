@@ -81,6 +81,7 @@ public record ApiContext(
         claims,
         pods,
         served,
+        Optional.empty(),
         Optional.empty());
   }
 

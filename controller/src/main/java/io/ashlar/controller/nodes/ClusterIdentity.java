@@ -1,11 +1,16 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.Records;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
+import io.ashlar.model.internal.Internal;
+import io.ashlar.model.internal.StartRules;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -37,40 +42,50 @@ public final class ClusterIdentity {
   }
 
   /**
-   * The cluster that a node is taken into; blocks.
-   *
-   * @param known the cluster that it has data of; empty for a new one
-   * @throws RefusedException CONFLICT if that is another one: its replicas would talk to none of
-   *     ours, and what it knows of the store's age is not about our store
+   * Up to 0.5.0, a daemon does not name the cluster that it joined until it restarts. Its open pool
+   * shows that it has one.
    */
-  String join(String node, String known) {
-    return join(node, known, "");
+  static boolean hidesCluster(RegisterRequest request) {
+    return request.getClusterId().isEmpty()
+        && request.getDiskClusterId().isEmpty()
+        && request.getFeatureLevel() <= 5
+        && request.getPoolsList().stream().anyMatch(it -> it.getTotalBytes() > 0);
   }
 
   /**
-   * @param ofDisks the cluster that its disks name, if it has lost its state directory
+   * The cluster that a node is taken into; blocks.
+   *
+   * @throws RefusedException CONFLICT if its state directory is of another one: its replicas would
+   *     talk to none of ours, and what it knows of the store's age is not about our store
    */
-  String join(String node, String known, String ofDisks) {
+  String join(RegisterRequest request) {
+    String known = request.getClusterId();
+    String ofDisks = request.getDiskClusterId();
     String proposed = known.isEmpty() && ofDisks.matches("[0-9a-f]{16}") ? ofDisks : known;
     Named named = records.get(KEY).orElseThrow().value();
-    if (!named.settled()) {
+    if (!named.settled() && !hidesCluster(request)) {
       named = records.update(KEY, now -> now.joinedBy(proposed)).orElseThrow().value();
     }
-    if (!known.isEmpty() && !known.equals(named.id())) {
+    settledId = named.settled() ? named.id() : "";
+    StartRules.Directory directory =
+        known.isEmpty() || known.equals(named.id())
+            ? StartRules.Directory.OWN
+            : StartRules.Directory.OTHER_CLUSTER;
+    StartRules.Row row =
+        StartRules.decide(new StartRules.Facts(StartRules.Name.OWN, directory, Set.of()));
+    if (row.outcome() == StartRules.Outcome.REFUSED) {
       throw new RefusedException(
           Kind.CONFLICT,
-          "node %s has data of cluster %s, and this is cluster %s: connect it to its own"
-              + " controllers, or give it an empty state directory and blank disks. To recover a"
-              + " lost cluster, see docs/guides/recovery.md",
-          node,
+          "node %s has data of cluster %s, and this is cluster %s. %s",
+          request.getNodeId(),
           known,
-          named.id());
+          named.id(),
+          row.advice(new NodeId(request.getNodeId()), known));
     }
-    settledId = named.id();
     return named.id();
   }
 
-  /** Reads the store until a node has settled it, after which it never changes. */
+  /** Reads the store until a node has settled it. After that, every registration refreshes it. */
   public String id() {
     if (!settledId.isEmpty()) {
       return settledId;
@@ -78,5 +93,18 @@ public final class ClusterIdentity {
     Named named = records.get(KEY).orElseThrow().value();
     settledId = named.settled() ? named.id() : "";
     return named.id();
+  }
+
+  /** Whether the cluster is known to have another id by now. Does not block. */
+  boolean differsFrom(String id) {
+    String settled = settledId;
+    return !settled.isEmpty() && !settled.equals(id);
+  }
+
+  /** On an operator's word; blocks. */
+  @Internal
+  public void replace(String id) {
+    var _ = records.update(KEY, _ -> new Named(id, true)).orElseThrow();
+    settledId = id;
   }
 }

@@ -7,6 +7,7 @@ import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.internal.health.NodeLiveness;
 import io.ashlar.controller.internal.health.Observations;
 import io.ashlar.controller.internal.health.ReportedDependencies;
+import io.ashlar.controller.internal.health.StartRefusals;
 import io.ashlar.controller.internal.ports.ClusterTime;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.orchestrator.Machine;
@@ -22,6 +23,7 @@ import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -62,6 +64,13 @@ public final class NodeDirectory implements NodeLiveness {
   private final Connectivity connectivity;
   private final DiskRegistry disks;
   private final ClaimedPools claims;
+  private final StartRefusals refusals;
+
+  /**
+   * The cluster that each node's disks are labelled with, where its registration has shown that.
+   */
+  private final Map<NodeId, String> clusters = new ConcurrentHashMap<>();
+
   private volatile Drains drains = Drains.NONE;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
 
@@ -116,6 +125,7 @@ public final class NodeDirectory implements NodeLiveness {
     this.clock = clock;
     this.silence = silence;
     this.observations = new Observations(clock);
+    this.refusals = new StartRefusals(clock);
     this.time = new ClusterTime(clock instanceof Platform platform ? platform : Platform.SYSTEM);
     this.connectivity = new Connectivity(clock, this::isReachable);
     this.findUsNanos = clock.nanos() + TIME_TO_FIND_US.toNanos();
@@ -158,18 +168,7 @@ public final class NodeDirectory implements NodeLiveness {
    * @throws RefusedException if another living node has that name
    */
   public void register(NodeRecord node) {
-    find(node.id())
-        .filter(known -> known.record().stateDirId() != node.stateDirId() && known.reachable())
-        .ifPresent(
-            known -> {
-              throw new RefusedException(
-                  RefusedException.Kind.CONFLICT,
-                  "node %s is registered from another state directory (%x, not %x) and alive:"
-                      + " give this node another name",
-                  node.id(),
-                  known.record().stateDirId(),
-                  node.stateDirId());
-            });
+    Registrations.requireNameFree(node, find(node.id()));
     NodeRecord kept = store(node);
     if (!isReachable(node.id())) {
       connectivity.returned(node.id());
@@ -201,28 +200,19 @@ public final class NodeDirectory implements NodeLiveness {
     try {
       return records
           .create(key, node)
-          .or(() -> records.update(key, old -> registeredAgain(old, node)))
+          .or(
+              () ->
+                  records.update(
+                      key,
+                      old ->
+                          Registrations.again(
+                              old, node, () -> records.allows(Feature.NODE_IDENTITY))))
           .map(Versioned::value)
           .orElse(node);
     } catch (UnreadableRecordException unreadable) {
       // The node keeps serving its volumes. The record may have said not to place more there.
       return node.withScheduling(Scheduling.CORDONED);
     }
-  }
-
-  private static NodeRecord registeredAgain(NodeRecord old, NodeRecord node) {
-    RecordedDisks disks = RecordedDisks.of(old);
-    if (disks.adoption().isPresent()) {
-      throw new RefusedException(
-          RefusedException.Kind.CONFLICT,
-          "node %s is adopting the disks of node %s, which cannot register until that has ended",
-          disks.adoption().get().node(),
-          node.id());
-    }
-    // Another state directory is another machine, which inherits no cordon or drain.
-    return (old.stateDirId() == node.stateDirId() ? node.withScheduling(old.scheduling()) : node)
-        .withDisks(disks)
-        .withFlushes(old.flushes());
   }
 
   /**
@@ -266,6 +256,9 @@ public final class NodeDirectory implements NodeLiveness {
     deleted.forEach(observations::forget);
     deleted.forEach(connectivity::forget);
     deleted.forEach(dependencies::forget);
+    deleted.forEach(refusals::forget);
+    deleted.forEach(clusters::remove);
+    refusals.expire(id -> there.contains(id) && !isReachable(id));
     deleted.forEach(id -> faults.report(id, List.of()));
     for (Versioned<NodeRecord> node : all) {
       heard.computeIfPresent(
@@ -536,6 +529,22 @@ public final class NodeDirectory implements NodeLiveness {
     return disks;
   }
 
+  /** Why nodes cannot start or register. */
+  @Internal
+  public StartRefusals refusals() {
+    return refusals;
+  }
+
+  /** The cluster of the node's data; empty if this controller does not know. */
+  @Internal
+  public Optional<String> clusterOf(NodeId id) {
+    return Optional.ofNullable(clusters.get(id));
+  }
+
+  void noteCluster(NodeId id, Optional<String> cluster) {
+    clusters.compute(id, (_, _) -> cluster.orElse(null));
+  }
+
   /** Which pools are in claims. */
   @Internal
   public ClaimedPools claims() {
@@ -549,6 +558,10 @@ public final class NodeDirectory implements NodeLiveness {
 
   private NodeStatus status(Heard known) {
     NodeRecord node = known.node();
+    RecordedDisks recorded = disks.of(node.id());
+    if (!recorded.absent().isEmpty() || !RecordedDisks.of(node).absent().isEmpty()) {
+      node = node.withDisks(recorded.onlyAbsent());
+    }
     boolean cordoned = node.scheduling() == Scheduling.ACTIVE && isCordoned(node.id());
     return new NodeStatus(
         cordoned ? node.withScheduling(Scheduling.CORDONED) : node,

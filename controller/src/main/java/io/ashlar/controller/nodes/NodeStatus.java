@@ -3,6 +3,7 @@ package io.ashlar.controller.nodes;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Scheduling;
+import io.ashlar.controller.state.internal.RecordedDisks;
 import io.ashlar.internal.labels.NodeLabel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ParameterType;
@@ -96,6 +97,15 @@ public record NodeStatus(
   public boolean stalled() {
     return !stalledPools.isEmpty()
         && record.pools().stream().allMatch(it -> stalledPools.contains(it.name()));
+  }
+
+  /**
+   * Whether it has come back without a pool, so that a returning mount may hide its present one.
+   */
+  @Internal
+  public boolean mayHaveStandInPool() {
+    return record.pools().stream()
+        .anyMatch(it -> RecordedDisks.of(record).hasAbsentPool(it.name()));
   }
 
   /** Reachable, and neither cut off, cordoned nor draining. */

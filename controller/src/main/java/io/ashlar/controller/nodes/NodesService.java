@@ -2,6 +2,8 @@ package io.ashlar.controller.nodes;
 
 import io.ashlar.control.internal.network.LinkMapping;
 import io.ashlar.control.v1.ClaimName;
+import io.ashlar.control.v1.FailedStart;
+import io.ashlar.control.v1.FailedStartReply;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NetworkReport;
@@ -9,14 +11,19 @@ import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.controller.internal.health.Connectivity;
+import io.ashlar.controller.internal.health.StartRefusals.Refusal;
+import io.ashlar.controller.internal.health.StartRefusals.Source;
 import io.ashlar.controller.state.NodeRecord;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.RecordedDisks;
 import io.ashlar.controller.store.StoreClock;
 import io.ashlar.controller.upgrade.FeatureGate;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
+import io.ashlar.model.internal.StartRules;
 import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -89,8 +96,13 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
   @Override
   public void register(RegisterRequest request, StreamObserver<RegisterReply> observer) {
     Speaker.requireIs(new NodeId(request.getNodeId()));
-    String clusterId =
-        cluster.join(request.getNodeId(), request.getClusterId(), request.getDiskClusterId());
+    String clusterId;
+    try {
+      clusterId = cluster.join(request);
+    } catch (RefusedException refused) {
+      noteRefusal(request, Source.CLUSTER_ID, refused.getMessage());
+      throw refused;
+    }
     NodeRecord node = ControlMapping.node(request);
     RegisterReply.Builder reply = RegisterReply.newBuilder().setClusterId(clusterId);
     if (request.getAwaitsClaimedPool()) {
@@ -98,13 +110,47 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     }
     // Until it has taken that pool it stays unreachable, or its replicas would count as available.
     if (!reply.hasClaimedPool()) {
+      admit(request, node, clusterId);
+    }
+    observer.onNext(reply.build());
+    observer.onCompleted();
+  }
+
+  private void admit(RegisterRequest request, NodeRecord node, String clusterId) {
+    try {
       features.ifPresent(
           gate ->
               gate.admit(
                   node.id(), node.instance(), FeatureLevel.ofWire(request.getFeatureLevel())));
       nodes.register(node);
+    } catch (RefusedException refused) {
+      noteRefusal(request, Source.REGISTRATION, refused.getMessage());
+      throw refused;
     }
-    observer.onNext(reply.build());
+    nodes.refusals().registered(node.id(), node.stateDirId(), node.instance());
+    nodes.noteCluster(
+        node.id(),
+        ClusterIdentity.hidesCluster(request) ? Optional.empty() : Optional.of(clusterId));
+  }
+
+  private void noteRefusal(RegisterRequest request, Source source, String reason) {
+    nodes
+        .refusals()
+        .note(
+            new Refusal(
+                new NodeId(request.getNodeId()),
+                request.getInstance(),
+                request.getStateDirId(),
+                source,
+                source == Source.DAEMON ? request.getDiskClusterId() : request.getClusterId(),
+                reason));
+  }
+
+  @Override
+  public void reportFailedStart(FailedStart request, StreamObserver<FailedStartReply> observer) {
+    Speaker.requireIs(new NodeId(request.getNode().getNodeId()));
+    noteRefusal(request.getNode(), Source.DAEMON, request.getReason());
+    observer.onNext(FailedStartReply.newBuilder().addAllControllers(controllers.get()).build());
     observer.onCompleted();
   }
 
@@ -121,18 +167,29 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     }
     Optional<NodeId> adopter = nodes.disks().adopterOf(caller, request.getDisks());
     if (adopter.isPresent()) {
+      String reason =
+          "node %s has adopted its disks. %s"
+              .formatted(
+                  adopter.get(), StartRules.Row.SUPERSEDED.advice(caller, adopter.get().value()));
+      nodes
+          .refusals()
+          .note(new Refusal(caller, request.getInstance(), 0, Source.DAEMON, "", reason));
       observer.onNext(HeartbeatReply.newBuilder().setSupersededBy(adopter.get().value()).build());
       observer.onCompleted();
       return;
     }
     boolean known =
-        nodes.disks().of(caller).adoption().isEmpty()
+        nodes.disks().of(caller).adoption().map(RecordedDisks.Adoption::ofAbsent).orElse(true)
+            && nodes.clusterOf(caller).filter(cluster::differsFrom).isEmpty()
             && nodes.heartbeat(
                 caller, request.getInstance(), ControlMapping.pools(request.getPoolsList()));
     if (known) {
       nodes.faults().report(caller, request.getProblemsList());
       reportNetwork(caller, request);
       reportFlushes(caller, request);
+      if (!request.hasInventoryVersion() || request.getInventoryVersion() != 0) {
+        nodes.refusals().started(caller);
+      }
       if (request.hasDisks()) {
         nodes
             .disks()

@@ -150,6 +150,7 @@ public final class MovePlanner {
         .map(nodes::get)
         .filter(from -> mayLeave(volume, request.rules(), from, reason))
         .flatMap(from -> options(request, from))
+        .filter(it -> holders.size() > 1 || !it.to().node().mayHaveStandInPool())
         .filter(it -> improves(volume, it, reason) && isStable(it.to().id(), reason))
         .filter(it -> placement.rejection(requestFor(request, it, reason), it.to()).isEmpty())
         .filter(

@@ -188,7 +188,7 @@ public final class Placement {
 
   /**
    * Best first: local to the consumer, another domain, not filling, fewer replicas, more free
-   * space, name.
+   * space, name. A sole replica takes a possible stand-in pool only if there is no other.
    */
   private static Comparator<Candidate> order(
       PlacementRequest request, Map<String, Integer> copiesInZone, boolean first) {
@@ -196,9 +196,12 @@ public final class Placement {
         Comparator.comparingInt(candidate -> first ? preference(request, candidate) : 0);
     Comparator<Candidate> filling =
         Comparator.comparing(candidate -> PoolUsage.FILLING.isReached(candidate.node()));
-    return local
+    boolean sole = first && request.copies() == 1;
+    return Comparator.comparing((Candidate it) -> sole && it.node().mayHaveStandInPool())
+        .thenComparing(local)
         .thenComparingInt(
             candidate -> copiesInZone.getOrDefault(request.rules().domain(candidate.node()), 0))
+        .thenComparing(it -> it.node().mayHaveStandInPool())
         .thenComparing(filling)
         .thenComparingInt(Candidate::copies)
         .thenComparing(

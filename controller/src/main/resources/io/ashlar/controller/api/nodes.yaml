@@ -48,7 +48,7 @@ paths:
       - {name: node, in: path, required: true, schema: {type: string}}
     post:
       operationId: adoptNode
-      summary: Has another node take over the disks of this unreachable one. Repeat the request while it is in progress.
+      summary: Has another node take over the disks of this unreachable one, or those that it has come back without. Repeat the request while it is in progress.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/AdoptionRequest"}}}
@@ -56,6 +56,17 @@ paths:
         "200":
           description: At least one pool has moved, and no further one can.
           content: {application/json: {schema: {$ref: "#/components/schemas/AdoptionOutcome"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /nodes/{node}/acknowledge-disks:
+    parameters:
+      - {name: node, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: acknowledgeDisks
+      summary: Gives up the disks that the node has come back without, and accepts those that went back in time. Changes no disk or volume.
+      responses:
+        "200":
+          description: The node.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Node"}}}
         default: {$ref: "#/components/responses/Problem"}
   /nodes/{node}/token:
     parameters:

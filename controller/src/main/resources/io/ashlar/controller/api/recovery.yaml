@@ -41,6 +41,18 @@ paths:
           description: The volumes that had replicas. Their space is freed in the background.
           content: {application/json: {schema: {$ref: "#/components/schemas/Discard"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /recovery/cluster-id:
+    put:
+      operationId: setClusterId
+      summary: Gives a new metadata store the id of the cluster whose nodes it refuses. Changes no disk or volume.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/ClusterId"}}}
+      responses:
+        "200":
+          description: The id.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ClusterId"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /recovery/manifests:
     get:
       operationId: getRecoveryManifests
@@ -56,6 +68,12 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
+    ClusterId:
+      type: object
+      additionalProperties: false
+      required: [id]
+      properties:
+        id: {type: string, description: Sixteen hexadecimal digits.}
     Discard:
       type: object
       additionalProperties: false

@@ -119,6 +119,7 @@ final class ApiContractTest {
                     Optional.empty(),
                     null,
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty()))
             .stream()
             .flatMap(resource -> resource.routes().stream())

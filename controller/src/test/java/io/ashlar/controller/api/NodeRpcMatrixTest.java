@@ -10,6 +10,7 @@ import io.ashlar.control.v1.CompareAndSetReply;
 import io.ashlar.control.v1.CompareAndSetRequest;
 import io.ashlar.control.v1.ControllerReportRequest;
 import io.ashlar.control.v1.ControllerReportsGrpc;
+import io.ashlar.control.v1.FailedStart;
 import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.GetShareRequest;
 import io.ashlar.control.v1.GetVolumeRequest;
@@ -188,6 +189,12 @@ final class NodeRpcMatrixTest {
             NodesGrpc.getRegisterMethod(),
             Access.OWN_NAME,
             RegisterRequest.newBuilder().setNodeId("member").build()),
+        row(
+            NodesGrpc.getReportFailedStartMethod(),
+            Access.OWN_NAME,
+            FailedStart.newBuilder()
+                .setNode(RegisterRequest.newBuilder().setNodeId("member"))
+                .build()),
         row(
             NodesGrpc.getHeartbeatMethod(),
             Access.OWN_NAME,

@@ -190,6 +190,12 @@ final class Administrator {
                       .addDisk(
                           words.contains("--class") ? words.get(3) : DiskClass.DEFAULT,
                           ModelSite.POOL_BYTES);
+          case CLUSTER_SET_ID -> () -> world.controllers.any().clusterIds().set(words.getFirst());
+          case NODE_ACKNOWLEDGE_DISKS ->
+              () -> {
+                requireWarning(action);
+                site.services().nodes().acknowledgeDisks(words.getFirst());
+              };
           case NODE_ADOPT ->
               () ->
                   new AdoptionService(world.controllers.any().cluster())

@@ -132,7 +132,11 @@ public final class ControllerClient implements AutoCloseable {
 
     @Override
     public RegisterRequest registration() {
-      return registration;
+      // A new metadata store must learn which cluster this process has labelled its disks with.
+      RegisterRequest now = registration;
+      return now.getClusterId().isEmpty() && clusterId.isDone()
+          ? now.toBuilder().setClusterId(clusterId.join()).build()
+          : now;
     }
 
     @Override

@@ -56,12 +56,10 @@ record Discovery(
   }
 
   /** Takes none of the paths, because they lead to disks that this node may adopt. */
-  static Discovery ofOtherNode(List<Path> paths) {
+  static Discovery ofOtherNode(List<Path> paths, String advice) {
     List<LeftOutDisk> declined = new ArrayList<>();
     for (Path path : paths) {
-      String reason =
-          "%s %s; this node formats nothing while it has only another node's disks: see \"ashlar node adopt\""
-              .formatted(path, Sighting.at(path).what());
+      String reason = "%s %s. %s".formatted(path, Sighting.at(path).what(), advice);
       LOG.warn("event=disk_left_out path={} disk=- reason=\"{}\"", path, reason);
       declined.add(new LeftOutDisk(Optional.empty(), path, reason));
     }

@@ -348,6 +348,11 @@ public final class DiskChanges {
   public View drain(long id, boolean drain) throws DiskRefusal, InterruptedException {
     NodeDisk disk = requireDisk(id);
     if (drain && onLoop(() -> disks.pool().size()) == 1) {
+      if (onLoop(() -> disks.pool().replicas().isEmpty() && !disk.store().failed())) {
+        View now = onLoop(() -> view(disk));
+        String detail = "it is the last disk of its class, and takes replicas until it is removed";
+        return new View(now.id, now.path, State.DRAINED, now.totalBytes, now.freeBytes, 0, detail);
+      }
       throw new DiskRefusal(
           Kind.WRONG_STATE,
           "disk %s is the only one of this node that works in its class: add another one first, or"
@@ -390,31 +395,33 @@ public final class DiskChanges {
 
   // ---- remove
 
-  /** Permanently removes a drained, failed or missing disk. */
+  /** Permanently removes a drained, failed or missing disk, or the last one of an empty pool. */
   public void remove(long id) throws DiskRefusal, InterruptedException {
-    remove(id, /* evenLast= */ false);
+    remove(id, /* evenLast= */ true);
   }
 
   /**
-   * @param evenLast whether the last disk may go if the pool has no replica, because the node has
-   *     another class
+   * @param evenLast whether the last disk may go if the pool has no replica
    */
   public void remove(long id, boolean evenLast) throws DiskRefusal, InterruptedException {
     oneAtATime(
         () -> {
-          if (forgetMissing(id)) {
-            return null;
+          if (!forgetMissing(id)) {
+            removePresent(id, evenLast);
           }
-          if (!halfRemoved.containsKey(id)) {
-            removeFromPool(requireDisk(id), evenLast);
-          }
-          NodeDisk disk = halfRemoved.get(id);
-          persist(now -> now.removing(id, disk.path()));
-          halfRemoved.remove(id);
-          history.forget(id);
-          LOG.info("event=disk_removed disk={} path={}", disk.name(), disk.path());
           return null;
         });
+  }
+
+  private void removePresent(long id, boolean evenLast) throws DiskRefusal, InterruptedException {
+    if (!halfRemoved.containsKey(id)) {
+      removeFromPool(requireDisk(id), evenLast);
+    }
+    NodeDisk disk = halfRemoved.get(id);
+    persist(now -> now.removing(id, disk.path()));
+    halfRemoved.remove(id);
+    history.forget(id);
+    LOG.info("event=disk_removed disk={} path={}", disk.name(), disk.path());
   }
 
   /** Returns false if no such disk is missing. */
@@ -503,6 +510,12 @@ public final class DiskChanges {
               .formatted(disk.name(), pool.shardsOn(disk.id())));
     }
     return Optional.empty();
+  }
+
+  /** How many replicas the open disks hold. */
+  @Internal
+  public int replicaCount() throws InterruptedException {
+    return onLoop(() -> disks.pool().replicas().size());
   }
 
   /**

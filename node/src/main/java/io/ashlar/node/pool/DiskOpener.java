@@ -97,7 +97,7 @@ final class DiskOpener {
       disk.configure(settings.access());
       LogStore store = disk.open(ours, settings.optionsPerDisk(disks), memory, timers);
       disk.growOnline(store, settings.fileBytesMin(path), timers);
-      return Optional.of(new Ready(new NodeDisk(path, store), timers));
+      return Optional.of(new Ready(new NodeDisk(path, store, store.durableLsn()), timers));
     }
   }
 }

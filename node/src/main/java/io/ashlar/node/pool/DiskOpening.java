@@ -9,10 +9,10 @@ import io.ashlar.disk.internal.DiskLabel;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.node.disk.DiskOrders;
-import io.ashlar.node.disk.NoDeviceException;
 import io.ashlar.node.disk.RosterFile;
 import io.ashlar.node.disk.internal.ClassDirectories;
 import io.ashlar.node.pool.DiskLocator.Plan;
@@ -46,9 +46,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens the disks that {@link DiskLocator} finds, in parallel, as one pool. An unusable disk is
- * left out if another works, and its replicas are rebuilt. A node that never had a disk and whose
- * filter matches none is compute-only. A node with several disk classes has one opening for each,
- * from {@link #withOtherClasses}. Blocks the starting thread.
+ * left out if another works, and its replicas are rebuilt. A node that needs no disk, by {@link
+ * StartCheck}, is compute-only. A node with several disk classes has one opening for each, from
+ * {@link #withOtherClasses}. Blocks the starting thread.
  */
 public final class DiskOpening {
   private static final Logger LOG = LoggerFactory.getLogger(DiskOpening.class);
@@ -98,6 +98,7 @@ public final class DiskOpening {
   private PoolFiles files;
   private Discovery discovery;
   private Plan plan;
+  private StartCheck check;
 
   /** Whether the node has no other class, and so cannot run without this pool. */
   private boolean alone = true;
@@ -234,8 +235,11 @@ public final class DiskOpening {
     DeviceAdoption adoption =
         new DeviceAdoption(settings, files.history().current(), files.roster().known().isPresent());
     discovery = shared.isPresent() ? shared.get() : Discovery.of(settings, adoption, this::look);
-    if (shared.isEmpty() && awaitsAdoption()) {
-      discovery = Discovery.ofOtherNode(settings.paths());
+    check = new StartCheck(owner, files.known(), stateDir);
+    if (shared.isEmpty() && settings.filter().isEmpty() && neverHadDisk()) {
+      check
+          .awaitsAdoption(settings.paths())
+          .ifPresent(advice -> discovery = Discovery.ofOtherNode(settings.paths(), advice));
     }
     plan =
         new DiskLocator(
@@ -248,25 +252,18 @@ public final class DiskOpening {
             .locate();
   }
 
+  private boolean neverHadDisk() throws IOException {
+    return files.known().ids().isEmpty() && new ClassDirectories(stateDir).known().isEmpty();
+  }
+
   /**
-   * Whether the --disk paths of a node that never had a disk lead to another node's. Formatting the
-   * other paths would give it a pool, and so rule out an adoption.
+   * Call once the disks are located.
+   *
+   * @param name the node that last used the state directory
    */
-  private boolean awaitsAdoption() throws IOException {
-    if (settings.filter().isPresent()
-        || !files.known().ids().isEmpty()
-        || !new ClassDirectories(stateDir).known().isEmpty()) {
-      return false;
-    }
-    List<DiskIdentity> labels =
-        settings.paths().stream()
-            .flatMap(path -> Sighting.at(path).label().stream())
-            .map(DiskLabel::identity)
-            .toList();
-    return !labels.isEmpty()
-        && labels.stream()
-            .allMatch(
-                it -> it.cluster().equals(owner.cluster()) && !it.node().equals(owner.node()));
+  @Internal
+  public void requireOwnDirectory(NodeId name) throws IOException {
+    check.requireOwnDirectory(name, plan);
   }
 
   private void look(Path device) throws IOException {
@@ -306,12 +303,13 @@ public final class DiskOpening {
     DiskHistoryFile history = files.history();
     memory.ifPresent(kept -> roster.known().ifPresent(kept::dropUntrustedMarks));
     if (discovery.noMatch().isPresent()) {
-      requireNoneMissing(discovery.noMatch().get(), files.known());
+      check.requireNoneMissing(discovery.noMatch().get(), plan);
+      LOG.warn("event=no_matching_device reason=\"{}\"", discovery.noMatch().get().getMessage());
     }
     openAll(opener, files.known().orders());
     DiskReport report = new DiskReport(plan, files.known(), failures);
     if (opened.isEmpty()) {
-      requireComputeOnly(report);
+      startWithoutDisk();
     }
     List<NodeDisk> disks = opened.stream().map(Ready::disk).toList();
     List<LogStore> stores = disks.stream().map(NodeDisk::store).toList();
@@ -364,23 +362,6 @@ public final class DiskOpening {
     }
   }
 
-  /** The filter may match nothing, unless it matched disks that the node still has in use. */
-  private void requireNoneMissing(NoDeviceException none, KnownDisks known)
-      throws NoDeviceException {
-    List<String> missing =
-        known.roster().stream()
-            .flatMap(roster -> roster.disks().stream())
-            .filter(id -> !known.isAdded(id) && !plan.found().containsKey(id))
-            .map(id -> NodeDisk.name(id))
-            .toList();
-    if (!missing.isEmpty()) {
-      throw new NoDeviceException(
-          "%s. This node's disks %s are missing: bring them back or, if they are lost for good, remove %s to start with blank disks or compute-only"
-              .formatted(none.getMessage(), missing, stateDir.resolve(ClassDirectories.ROSTER)));
-    }
-    LOG.warn("event=no_matching_device reason=\"{}\"", none.getMessage());
-  }
-
   /** In parallel, so that a restart waits only for the slowest disk. */
   private void openAll(DiskOpener opener, DiskOrders orders)
       throws IOException, InterruptedException {
@@ -400,11 +381,11 @@ public final class DiskOpening {
     int count = checks.size();
     Map<Path, Opening<Optional<Ready>>> opening = new LinkedHashMap<>();
     checks.forEach(
-        (path, check) ->
+        (path, wanted) ->
             opening.put(
                 path,
                 Opening.begin(
-                    "opening-" + path.getFileName(), () -> opener.open(path, count, check))));
+                    "opening-" + path.getFileName(), () -> opener.open(path, count, wanted))));
     Optional<DiskInUseException> inUse = Optional.empty();
     for (Map.Entry<Path, Opening<Optional<Ready>>> each : opening.entrySet()) {
       try {
@@ -420,23 +401,13 @@ public final class DiskOpening {
     }
   }
 
-  private void requireComputeOnly(DiskReport report) throws IOException {
-    Optional<IOException> refusal = report.whyNoDisk();
-    if (refusal.isPresent()) {
-      throw refusal.get();
+  private void startWithoutDisk() throws IOException {
+    check.requireNoDiskNeeded(plan, failures);
+    if (alone) {
+      LOG.warn(
+          "event=compute_only: this node has no disk; it stores no replicas and attaches volumes"
+              + " over the network");
     }
-    if (!alone) {
-      return;
-    }
-    if ((settings.filter().isEmpty() && discovery.declined().isEmpty())
-        || !plan.fresh().isEmpty()) {
-      throw new NoDeviceException(
-          "all disks of this node were removed: configure a blank one with --disk or"
-              + " --device-filter");
-    }
-    LOG.warn(
-        "event=compute_only: this node has no disk; it stores no replicas and attaches volumes"
-            + " over the network");
   }
 
   /** Names can change again between the search and the lock. */

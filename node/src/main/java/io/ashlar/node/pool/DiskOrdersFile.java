@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
 /** A write-through cache of the {@link DiskOrders} file. Thread-safe. */
 final class DiskOrdersFile {
   private final Path file;
-  private DiskOrders now;
+  private volatile DiskOrders now;
 
   private DiskOrdersFile(Path file, DiskOrders now) {
     this.file = file;
@@ -24,7 +24,8 @@ final class DiskOrdersFile {
     return new DiskOrdersFile(file, DiskOrders.read(file));
   }
 
-  synchronized DiskOrders current() {
+  /** Does not wait for a change. */
+  DiskOrders current() {
     return now;
   }
 

@@ -1,7 +1,6 @@
 package io.ashlar.node.pool;
 
 import io.ashlar.node.disk.DiskOrders;
-import io.ashlar.node.disk.NoDeviceException;
 import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.pool.DiskLocator.Plan;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +31,7 @@ record DiskReport(Plan plan, KnownDisks known, Map<Path, IOException> failures) 
         (path, failed) -> all.add(new LeftOutDisk(idAt(path), path, Remedies.explain(failed))));
     for (Sighting stranger : plan.strangers()) {
       if (all.stream().noneMatch(it -> it.path().equals(stranger.path().toAbsolutePath()))) {
-        all.add(new LeftOutDisk(Optional.empty(), stranger.path(), describe(stranger)));
+        all.add(new LeftOutDisk(Optional.empty(), stranger.path(), describe(stranger, plan)));
       }
     }
     return all;
@@ -52,7 +50,7 @@ record DiskReport(Plan plan, KnownDisks known, Map<Path, IOException> failures) 
         .orElse(DiskOpening.UNKNOWN_DEVICE);
   }
 
-  private String describe(Sighting stranger) {
+  static String describe(Sighting stranger, Plan plan) {
     Optional<Long> id = stranger.label().map(label -> label.identity().diskId());
     if (id.filter(plan.found()::containsKey).isPresent()) {
       return "%s is a copy of disk %s, which is in use at %s"
@@ -60,35 +58,6 @@ record DiskReport(Plan plan, KnownDisks known, Map<Path, IOException> failures) 
     }
     return "%s %s; it is not the disk that had this name, and was not changed"
         .formatted(stranger.path(), stranger.what());
-  }
-
-  /** Why the start is refused when no disk was opened; empty if the node needs none. */
-  Optional<IOException> whyNoDisk() {
-    List<Long> awaited =
-        plan.missing().keySet().stream()
-            .filter(id -> known.isAdded(id) || !plan.strangers().isEmpty())
-            .toList();
-    if (!failures.isEmpty() || (awaited.isEmpty() && plan.strangers().isEmpty())) {
-      return failures.values().stream().findFirst();
-    }
-    if (awaited.isEmpty()) {
-      return Optional.of(new NoDeviceException(describe(plan.strangers().getFirst())));
-    }
-    boolean onlyBlank =
-        plan.strangers().stream()
-            .allMatch(it -> it.kind() == Sighting.Kind.BLANK || it.kind() == Sighting.Kind.ABSENT);
-    return Optional.of(
-        new NoDeviceException(
-            ("this node's disks %s are missing%s: %s. Nothing was changed. Check that they are"
-                    + " attached and mounted. If they are lost for good, delete %s in the state"
-                    + " directory and start with a blank disk")
-                .formatted(
-                    awaited.stream().map(id -> NodeDisk.name(id)).collect(Collectors.joining(", ")),
-                    onlyBlank ? ", and only blank ones were found, if any" : "",
-                    awaited.stream().map(plan.missing()::get).collect(Collectors.joining("; ")),
-                    known.orders().added().isEmpty()
-                        ? "the file \"disks\""
-                        : "the files \"disks\" and \"disk-orders\"")));
   }
 
   void log() {

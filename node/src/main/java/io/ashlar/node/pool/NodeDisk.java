@@ -7,8 +7,9 @@ import java.nio.file.Path;
  * A pool disk and its path.
  *
  * @param store loop thread only
+ * @param openedLsn where its log ended when it was opened
  */
-record NodeDisk(Path path, LogStore store) {
+record NodeDisk(Path path, LogStore store, long openedLsn) {
   /** Formats a disk id. */
   static String name(long id) {
     return "%016x".formatted(id);

@@ -34,6 +34,7 @@ public final class NodeDisks implements AutoCloseable {
   private final List<LeftOutDisk> leftOut;
   private final DiskHistoryFile history;
   private final RosterFile roster;
+  private final DiskOrdersFile orders;
   private final DiskChanges changes;
   private final Optional<IOException> refusal;
   private final Map<NodeDisk, Long> lossesTold = new HashMap<>();
@@ -56,6 +57,7 @@ public final class NodeDisks implements AutoCloseable {
     this.leftOut = new ArrayList<>(leftOut);
     this.history = files.history();
     this.roster = files.roster();
+    this.orders = files.orders();
     this.changes = new DiskChanges(this, files.orders(), history, adding, loop);
   }
 
@@ -116,7 +118,20 @@ public final class NodeDisks implements AutoCloseable {
     for (long id : pool.rosterDisks()) {
       all.put(id, find(id).stream().mapToLong(it -> it.store().durableLsn()).findFirst());
     }
+    all.keySet().removeAll(removed()); // a roster keeps its last disk
     return all;
+  }
+
+  /** Where an open disk's log ended when this process opened it. */
+  @Internal
+  public OptionalLong openedLsn(long id) {
+    return find(id).stream().mapToLong(NodeDisk::openedLsn).findFirst();
+  }
+
+  /** The disks that an operator has removed. */
+  @Internal
+  public Set<Long> removed() {
+    return orders.current().removed().keySet();
   }
 
   List<NodeDisk> all() {

@@ -225,13 +225,17 @@ final class DiskChangesTest extends NodeDisksFixture {
   }
 
   @Test
-  void theLastDiskStays() throws Exception {
+  void theLastDiskGoesOnceItIsEmpty() throws Exception {
     Path only = file("only");
     try (Life life = new Life(only)) {
       long id = life.id(only);
-      assertRefused(Kind.WRONG_STATE, "only one", () -> life.changes.drain(id, true));
-      assertRefused(Kind.WRONG_STATE, "only one", () -> life.changes.remove(id));
       assertRefused(Kind.UNKNOWN_DISK, "no disk", () -> life.changes.remove(id + 1));
+      assertThat(life.changes.drain(id, true).state()).isEqualTo(State.DRAINED);
+      life.changes.remove(id);
+    }
+    try (Life life = new Life(only)) {
+      assertThat(life.changes.list()).isEmpty();
+      assertThat(life.changes.add(only, 0, false).state()).isEqualTo(State.IN_USE);
     }
   }
 

@@ -4,6 +4,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** What happens to a membership when a replica's disks move to another node. Pure. */
 public final class AdoptionRules {
@@ -15,12 +16,18 @@ public final class AdoptionRules {
    * that member again (I38).
    */
   public static Membership adopted(Membership before, NodeId from, NodeId to, String pool) {
+    return adopted(before, from, to, it -> it.node().equals(from) && it.pool().equals(pool));
+  }
+
+  /** The same for some members of {@code from}. */
+  public static Membership adopted(
+      Membership before, NodeId from, NodeId to, Predicate<Member> moved) {
     boolean occupied =
         before.members().stream().anyMatch(it -> it.node().equals(to) && !it.leaving());
     Membership next = before;
     boolean newEpoch = false;
     for (Member member : before.members()) {
-      if (member.node().equals(from) && member.pool().equals(pool)) {
+      if (moved.test(member)) {
         next =
             next.withMember(
                 member.replica(), it -> on(it, to).withLeaving(it.leaving() || occupied));

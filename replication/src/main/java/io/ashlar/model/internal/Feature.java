@@ -118,7 +118,9 @@ public enum Feature {
   /** Heartbeat replies carry the disks that a Node's annotation declares. */
   DECLARED_DISKS(5),
   /** Records and heartbeats carry the flushed version, and the ceilings of evicted replicas. */
-  DURABILITY(6);
+  DURABILITY(6),
+  /** A node's record keeps its absent and reverted disks, and its state directory has its name. */
+  NODE_IDENTITY(6);
 
   private final int level;
 

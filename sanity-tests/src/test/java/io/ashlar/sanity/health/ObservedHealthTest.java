@@ -57,6 +57,8 @@ final class ObservedHealthTest {
     cluster.act("poweroff", "node1");
     remove("node1", "disk", "state");
     start(NODES);
+    awaitResponse("/status", "ashlar node acknowledge-disks node1");
+    ashlar("node", "acknowledge-disks", "node1", "--yes");
     awaitResponse("/status", "ashlar volume promote stale node2");
     assertThat(ashlar("status")).contains("Data was lost").doesNotContain("Data is safe");
     assertThatThrownBy(() -> ashlar("status", "--check")).isInstanceOf(IOException.class);

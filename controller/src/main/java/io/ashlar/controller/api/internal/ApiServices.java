@@ -3,6 +3,7 @@ package io.ashlar.controller.api.internal;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.controller.api.ClusterStatus;
 import io.ashlar.controller.backup.BackupContext;
+import io.ashlar.controller.internal.node.ClusterIdService;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.status.StatusService;
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
  * @param claims empty without an orchestrator
  * @param backups empty if backups are not served
  * @param keyCopies empty without a cluster key
+ * @param clusterIds empty if nodes do not register here
  */
 public record ApiServices(
     Services services,
@@ -40,7 +42,8 @@ public record ApiServices(
     Optional<Claims> claims,
     ClaimUsers pods,
     Optional<BackupContext> backups,
-    Optional<KeyCopies> keyCopies) {
+    Optional<KeyCopies> keyCopies,
+    Optional<ClusterIdService> clusterIds) {
   public Cluster cluster() {
     return services.cluster();
   }

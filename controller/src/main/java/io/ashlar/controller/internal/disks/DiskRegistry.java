@@ -2,8 +2,10 @@ package io.ashlar.controller.internal.disks;
 
 import io.ashlar.control.v1.NodeDiskReport;
 import io.ashlar.control.v1.PoolDisk;
+import io.ashlar.controller.internal.disks.DiskMerge.Report;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.internal.RecordedDisks;
+import io.ashlar.controller.state.internal.RecordedDisks.DiskSet;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
@@ -23,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -37,14 +40,10 @@ public final class DiskRegistry {
   /** In a large cluster, this stretches the interval instead of loading the store. */
   private static final int REFRESHES_PER_STEP = 2;
 
-  private record Heard(long instance, NodeDiskReport report, String claimVolume, long atNanos) {
-    /** A node cannot report its claim while the holder pod is down, so the last one is kept. */
-    String claimVolumeOf(long disk, Optional<RecordedDisks.Disk> before) {
-      return report.getClaim().getDisk() == disk && !claimVolume.isEmpty()
-          ? claimVolume
-          : before.map(RecordedDisks.Disk::claimVolume).orElse("");
-    }
-  }
+  /**
+   * @param previous the last report of the node's previous process, which the record may lack
+   */
+  private record Heard(Report report, long atNanos, Optional<Report> previous) {}
 
   /** From the cached records, so that a heartbeat visits no other node. */
   private record Index(Map<NodeId, RecordedDisks> byNode, Map<Long, List<NodeId>> byDisk) {}
@@ -54,6 +53,9 @@ public final class DiskRegistry {
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
   private final Map<NodeId, Long> writtenAtNanos = new ConcurrentHashMap<>();
   private volatile Index index;
+
+  /** Whether the feature level allowed to record absent disks, at the last write. */
+  private volatile boolean keepsHistory;
 
   public DiskRegistry(Records<NodeRecord> records, List<NodeRecord> known, Clock clock) {
     this.records = records;
@@ -66,7 +68,7 @@ public final class DiskRegistry {
     for (NodeRecord node : nodes) {
       node.disks().ifPresent(it -> index.byNode.put(node.id(), it));
       RecordedDisks.of(node)
-          .disks()
+          .allDisks()
           .forEach(
               it -> index.byDisk.computeIfAbsent(it.id(), _ -> new ArrayList<>()).add(node.id()));
     }
@@ -77,11 +79,19 @@ public final class DiskRegistry {
    * @param claimVolume the PersistentVolume of the report's claim, or empty
    */
   public void report(NodeId node, long instance, NodeDiskReport report, String claimVolume) {
-    heard.put(node, new Heard(instance, report, claimVolume, clock.nanos()));
+    heard.compute(
+        node,
+        (_, old) -> {
+          Optional<Report> previous = Optional.empty();
+          if (old != null) {
+            previous = old.report.instance() == instance ? old.previous : Optional.of(old.report);
+          }
+          return new Heard(new Report(instance, report, claimVolume), clock.nanos(), previous);
+        });
   }
 
   public Optional<NodeDiskReport> lastReport(NodeId node) {
-    return Optional.ofNullable(heard.get(node)).map(Heard::report);
+    return Optional.ofNullable(heard.get(node)).map(it -> it.report.disks());
   }
 
   /** From the cache. */
@@ -89,19 +99,50 @@ public final class DiskRegistry {
     return index.byNode.getOrDefault(node, RecordedDisks.NONE);
   }
 
+  /** As {@link #of}, but with a new process's report that the record has yet to get. */
+  public RecordedDisks latest(NodeId id) {
+    Heard last = heard.get(id);
+    if (last == null || last.report.instance() == of(id).instance()) {
+      return of(id);
+    }
+    Optional<NodeRecord> node = records.cached().get(id.value()).map(Versioned::value);
+    if (node.isEmpty()) {
+      return of(id);
+    }
+    return merged(node.get(), last, keepsHistory).orElse(RecordedDisks.of(node.get()));
+  }
+
+  /** The nodes with absent or reverted disks. */
+  public List<NodeId> nodesWithChangedDisks() {
+    return index.byNode.keySet().stream().filter(it -> hasChangedDisks(latest(it))).toList();
+  }
+
+  /** Those, and the nodes whose start is yet to be announced. From the cache. */
+  public List<NodeId> suspectNodes() {
+    return index.byNode.keySet().stream()
+        .filter(it -> hasChangedDisks(of(it)) || of(it).suspectStart().isPresent())
+        .toList();
+  }
+
+  private static boolean hasChangedDisks(RecordedDisks disks) {
+    return !disks.absent().isEmpty() || !disks.reverted().isEmpty();
+  }
+
   /**
    * Whether the volume would lose writes if this pool were adopted from a late copy: one taken
-   * after the node's last report, which therefore passes for the original. From the cache.
+   * after the node's last report, which therefore passes for the original.
    */
-  public boolean dependsOnOriginals(Membership volume, NodeId node, String pool) {
-    return !of(node).stopped()
+  public static boolean dependsOnOriginals(Membership volume, NodeId node, DiskSet pool) {
+    return !pool.stopped()
         && !volume.inSync().isEmpty()
         && volume.members().stream()
             .filter(Member::inSync)
-            .allMatch(it -> it.node().equals(node) && it.pool().equals(pool));
+            .allMatch(it -> it.node().equals(node) && it.pool().equals(pool.pool()));
   }
 
-  /** The nodes whose records list the disk; two during an adoption. From the cache. */
+  /**
+   * The nodes whose records list the disk, also as absent; two during an adoption. From the cache.
+   */
   List<NodeId> owners(long disk) {
     return index.byDisk.getOrDefault(disk, List.of());
   }
@@ -130,7 +171,7 @@ public final class DiskRegistry {
   /** A node that is adopting a disk back is not its former node. */
   private Optional<NodeId> adopterOf(NodeId node, long disk) {
     return owners(disk).stream()
-        .filter(owner -> !of(owner).claimants().contains(node.value()))
+        .filter(owner -> !of(owner).allClaimants().contains(node.value()))
         .filter(
             owner ->
                 of(owner)
@@ -170,7 +211,7 @@ public final class DiskRegistry {
    */
   public Set<String> readClaimants() {
     return records.list().stream()
-        .flatMap(it -> RecordedDisks.of(it.value()).claimants().stream())
+        .flatMap(it -> RecordedDisks.of(it.value()).allClaimants().stream())
         .collect(Collectors.toSet());
   }
 
@@ -193,7 +234,8 @@ public final class DiskRegistry {
     List<NodeId> refreshes = new ArrayList<>();
     for (NodeRecord node : nodes) {
       Heard last = heard.get(node.id());
-      Optional<RecordedDisks> next = Optional.ofNullable(last).flatMap(it -> merged(node, it));
+      Optional<RecordedDisks> next =
+          Optional.ofNullable(last).flatMap(it -> merged(node, it, keepsHistory));
       if (next.isEmpty()) {
         continue;
       }
@@ -219,6 +261,7 @@ public final class DiskRegistry {
     return one.instance() == other.instance()
         && one.stopped() == other.stopped()
         && one.claimants().equals(other.claimants())
+        && one.absent().equals(other.absent())
         && one.disks().size() == other.disks().size()
         && one.disks().stream()
             .allMatch(
@@ -233,51 +276,43 @@ public final class DiskRegistry {
   public void flush(NodeId node) {
     Heard last = heard.get(node);
     if (last != null && records.allows(Feature.DISK_ADOPTION)) {
-      var _ = records.update(node.value(), it -> merged(it, last).map(it::withDisks).orElse(it));
+      boolean history = records.allows(Feature.NODE_IDENTITY);
+      keepsHistory = history;
+      var _ =
+          records.update(
+              node.value(), it -> merged(it, last, history).map(it::withDisks).orElse(it));
       writtenAtNanos.put(node, clock.nanos());
     }
   }
 
   /** Empty if the record is as new as the report, or must not change during an adoption. */
-  private Optional<RecordedDisks> merged(NodeRecord node, Heard last) {
+  private Optional<RecordedDisks> merged(NodeRecord node, Heard last, boolean history) {
     RecordedDisks old = RecordedDisks.of(node);
-    boolean learnsClaim =
-        old.sequence() == last.report.getSequence()
-            && old.disks().stream()
-                .anyMatch(
-                    it -> !last.claimVolumeOf(it.id(), Optional.of(it)).equals(it.claimVolume()));
+    Report report = last.report;
     boolean newer =
-        old.instance() == last.instance
-            ? old.sequence() < last.report.getSequence() || learnsClaim
-            : node.instance() == last.instance;
+        old.instance() == report.instance()
+            ? isLater(report, old)
+            : node.instance() == report.instance();
     if (!newer || old.adoption().isPresent()) {
       return Optional.empty();
     }
-    List<RecordedDisks.Disk> disks = new ArrayList<>();
-    for (PoolDisk disk : last.report.getDisksList()) {
-      Optional<RecordedDisks.Disk> before = old.disk(disk.getId());
-      if (!disk.hasDurableLsn()) {
-        before.ifPresent(disks::add);
-      } else if (adopterOf(node.id(), disk.getId()).isEmpty()) {
-        disks.add(
-            new RecordedDisks.Disk(
-                disk.getId(),
-                disk.getPool(),
-                disk.getDurableLsn(),
-                before.map(RecordedDisks.Disk::formerNodes).orElse(List.of()),
-                last.claimVolumeOf(disk.getId(), before)));
-      }
+    LongPredicate adopted = disk -> adopterOf(node.id(), disk).isPresent();
+    // After a quick restart, the record's positions are up to a minute behind that process's.
+    Optional<Report> previous =
+        last.previous.filter(it -> it.instance() == old.instance() && isLater(it, old));
+    RecordedDisks base = old;
+    if (previous.isPresent()) {
+      base = new DiskMerge(old, previous.get(), adopted, history).result(/* alive= */ false);
     }
-    // The node has returned with its disks, so whatever a claimant has relabelled is a copy.
-    boolean returned =
-        !isSilent(last) && last.report.getDisksList().stream().allMatch(PoolDisk::hasDurableLsn);
-    return Optional.of(
-        new RecordedDisks(
-            last.instance,
-            last.report.getSequence(),
-            last.report.getStopped(),
-            disks,
-            returned ? List.of() : old.claimants(),
-            Optional.empty()));
+    return Optional.of(new DiskMerge(base, report, adopted, history).result(!isSilent(last)));
+  }
+
+  /** Of two reports of one process. */
+  private static boolean isLater(Report report, RecordedDisks old) {
+    if (old.sequence() != report.disks().getSequence()) {
+      return old.sequence() < report.disks().getSequence();
+    }
+    return old.disks().stream()
+        .anyMatch(it -> !report.claimVolumeOf(it.id(), Optional.of(it)).equals(it.claimVolume()));
   }
 }

@@ -9,6 +9,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.internal.RecordedDisks;
+import io.ashlar.controller.state.internal.RecordedDisks.DiskSet;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.model.NodeId;
@@ -53,6 +54,7 @@ public final class AdoptionReconciler {
     refusedAtNanos.values().removeIf(at -> cluster.platform().nanos() - at > RETRY.toNanos());
     for (Offer offer : Offer.all(cluster.nodes())) {
       if (offer.isComplete()
+          && !offer.replacesPool()
           && (offer.taken() || cluster.nodes().isDeleted(offer.from()) || hasClaimMoved(offer))
           && !refusedAtNanos.containsKey(offer)) {
         attempt(offer.from(), () -> begin(offer));
@@ -66,7 +68,7 @@ public final class AdoptionReconciler {
     ClaimedPools claims = cluster.nodes().claims();
     return claims
         .of(offer.from())
-        .filter(it -> it.disk().pool().equals(offer.pool()))
+        .filter(it -> offer.disks().ids().contains(it.disk().id()))
         .filter(it -> claims.isAssigned(it.claim(), offer.to()))
         .filter(it -> !claims.isAssigned(it.claim(), offer.from()))
         .isPresent();
@@ -82,7 +84,7 @@ public final class AdoptionReconciler {
   }
 
   private void begin(Offer offer) {
-    AdoptReply reply = service.begin(offer.from(), offer.to(), offer.pool());
+    AdoptReply reply = service.begin(offer.from(), offer.to(), offer.disks().ids().getFirst());
     if (reply.getState() == AdoptReply.State.REFUSED) {
       refusedAtNanos.put(offer, cluster.platform().nanos());
     }
@@ -103,22 +105,27 @@ public final class AdoptionReconciler {
   private void open(Versioned<NodeRecord> from, RecordedDisks.Adoption adoption) {
     NodeId to = adoption.node();
     if (!cluster.nodes().isReachable(to)) {
-      if (cluster.nodes().unreachableFor(to).compareTo(ADOPTER_TIMEOUT) > 0) {
-        abandon(from, to, "the node is unreachable");
-      }
+      abandonIfOverdue(from, to);
       return;
     }
-    AdoptReply reply = service.ask(from.value(), to, adoption.pool(), /* dryRun= */ false);
+    DiskSet pool = RecordedDisks.of(from.value()).inAdoption();
+    AdoptReply reply = service.ask(from.value(), to, pool, /* dryRun= */ false);
     if (reply.getState() == AdoptReply.State.REFUSED) {
       abandon(from, to, reply.getReason());
     } else if (reply.getState() == AdoptReply.State.DONE) {
       registry.flush(to);
       if (registry
           .read(to)
-          .filter(it -> !RecordedDisks.of(it.value()).in(adoption.pool()).isEmpty())
+          .flatMap(it -> RecordedDisks.of(it.value()).disk(pool.ids().getFirst()))
           .isPresent()) {
         var _ = registry.swap(from, RecordedDisks.of(from.value()).opened());
       }
+    }
+  }
+
+  private void abandonIfOverdue(Versioned<NodeRecord> from, NodeId to) {
+    if (cluster.nodes().unreachableFor(to).compareTo(ADOPTER_TIMEOUT) > 0) {
+      abandon(from, to, "the node is unreachable");
     }
   }
 
@@ -143,12 +150,18 @@ public final class AdoptionReconciler {
             .read(to)
             .map(it -> registry.swap(it, RecordedDisks.of(it.value()).adoptedBy(to, from, disks)))
             .orElse(true);
-    ReplicaTransfer replicas = new ReplicaTransfer(cluster, events, from, to, adoption.pool());
+    // The records do not say in which of two pools of one class a replica is.
+    boolean ambiguous = disks.hasAbsentPool(adoption.pool());
+    if (ambiguous && !cluster.nodes().isReachable(to)) {
+      abandonIfOverdue(node, to); // it resumes once the adopter reports the disks again
+      return;
+    }
+    ReplicaTransfer replicas = new ReplicaTransfer(cluster, events, from, to, disks);
     if (!marked || !replicas.moveMembers()) {
       return;
     }
-    boolean last = disks.handedOver().disks().isEmpty();
-    replicas.moveTombstones(last);
+    boolean last = !adoption.ofAbsent() && disks.handedOver().disks().isEmpty();
+    replicas.moveTombstones(last && !ambiguous);
     replicas.promptCoordinators();
     if (last && !replicas.isFormerNodeNamed()) {
       cluster.nodes().delete(from);

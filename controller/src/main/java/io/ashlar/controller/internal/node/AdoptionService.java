@@ -9,12 +9,15 @@ import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.internal.RecordedDisks;
+import io.ashlar.controller.state.internal.RecordedDisks.DiskSet;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Checks a request to adopt a node's disks, and records it for {@link AdoptionReconciler}. */
 public record AdoptionService(Cluster cluster) {
@@ -32,18 +35,31 @@ public record AdoptionService(Cluster cluster) {
    */
   public Outcome adopt(NodeId from, NodeId to) {
     requirePossible(from, to);
+    cluster.nodes().disks().flush(from);
     Optional<RecordedDisks> disks = read(from);
-    List<String> refusals = new ArrayList<>();
-    for (String pool : disks.map(RecordedDisks::pools).orElse(List.of())) {
-      AdoptReply reply = begin(from, to, pool);
+    Map<String, String> reasons = new TreeMap<>();
+    for (DiskSet pool : adoptable(from, disks.orElse(RecordedDisks.NONE))) {
+      AdoptReply reply = begin(from, to, pool.ids().getFirst());
       if (reply.getState() != AdoptReply.State.REFUSED) {
         throw inProgress(from, to);
       }
-      refusals.add("class %s: %s".formatted(pool, reply.getReason()));
+      reasons.merge(
+          pool.pool(),
+          reply.getReason(),
+          (one, other) -> one.equals(other) ? one : one + "; or " + other);
     }
     List<String> moved = read(to).orElse(RecordedDisks.NONE).poolsFrom(from);
+    reasons.keySet().removeAll(moved);
+    List<String> refusals = new ArrayList<>();
+    reasons.forEach((pool, reason) -> refusals.add("class %s: %s".formatted(pool, reason)));
     if (!moved.isEmpty()) {
       return new Outcome(moved, refusals);
+    }
+    if (refusals.isEmpty() && cluster.nodes().isHeard(from)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "node %s is alive: power it off, and wait until it counts as unreachable",
+          from);
     }
     if (disks.isEmpty()) {
       throw new RefusedException(
@@ -61,6 +77,15 @@ public record AdoptionService(Cluster cluster) {
           Feature.DISK_ADOPTION.level());
     }
     throw new RefusedException(Kind.WRONG_STATE, "%s", String.join("; ", refusals));
+  }
+
+  /** A node that runs keeps its present pools. */
+  private List<DiskSet> adoptable(NodeId from, RecordedDisks disks) {
+    List<DiskSet> pools = new ArrayList<>(disks.absentPools());
+    if (!cluster.nodes().isHeard(from)) {
+      pools.addAll(disks.presentPools());
+    }
+    return pools;
   }
 
   private Optional<RecordedDisks> read(NodeId node) {
@@ -82,20 +107,15 @@ public record AdoptionService(Cluster cluster) {
     if (cluster.nodes().find(to).isEmpty()) {
       throw NodeOperations.notFound(to.value());
     }
-    if (cluster.nodes().isHeard(from)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "node %s is alive: power it off, and wait until it counts as unreachable",
-          from);
-    }
   }
 
   /**
    * Has the new node check a pool, and records the adoption if it passes.
    *
+   * @param disk one of the pool's
    * @return DONE once it is recorded
    */
-  AdoptReply begin(NodeId from, NodeId to, String pool) {
+  AdoptReply begin(NodeId from, NodeId to, long disk) {
     DiskRegistry registry = cluster.nodes().disks();
     registry.flush(from);
     Optional<Versioned<NodeRecord>> node = registry.read(from);
@@ -108,31 +128,35 @@ public record AdoptionService(Cluster cluster) {
           adopter.get(),
           from);
     }
-    // Reachable, but not heard: this controller has just started.
-    if (adopter.isPresent()
-        || disks.in(pool).isEmpty()
-        || registry.isInAdoption(from)
-        || cluster.nodes().isReachable(from)) {
+    Optional<DiskSet> pool =
+        adoptable(from, disks).stream().filter(it -> it.ids().contains(disk)).findFirst();
+    if (adopter.isPresent() || pool.isEmpty() || registry.isInAdoption(from)) {
       return AdoptReply.getDefaultInstance();
     }
-    AdoptReply reply = ask(node.orElseThrow().value(), to, pool, /* dryRun= */ true);
+    // This controller has just started, or the node has, and may have the disks again.
+    boolean hasOtherDisks =
+        disks.absent().contains(pool.get())
+            && disks.instance() == node.orElseThrow().value().instance();
+    if (cluster.nodes().isReachable(from) && !hasOtherDisks) {
+      return AdoptReply.getDefaultInstance();
+    }
+    AdoptReply reply = ask(node.orElseThrow().value(), to, pool.get(), /* dryRun= */ true);
     return reply.getState() != AdoptReply.State.DONE
-            || registry.swap(node.orElseThrow(), disks.adopting(to, pool))
+            || registry.swap(node.orElseThrow(), disks.adopting(to, pool.get()))
         ? reply
         : AdoptReply.getDefaultInstance();
   }
 
-  AdoptReply ask(NodeRecord from, NodeId to, String pool, boolean dryRun) {
-    RecordedDisks disks = RecordedDisks.of(from);
+  AdoptReply ask(NodeRecord from, NodeId to, DiskSet pool, boolean dryRun) {
+    boolean absent = RecordedDisks.of(from).absent().contains(pool);
     // A replacement often gets the same address.
     boolean reused =
         cluster.nodes().all().stream()
             .filter(it -> !it.id().equals(from.id()) && it.reachable())
             .anyMatch(it -> it.record().replicationAddress().equals(from.replicationAddress()));
     AdoptRequest.Builder request =
-        disks
-            .request(from.id(), pool)
-            .setOwnerAddress(reused ? "" : from.replicationAddress())
+        pool.request(from.id())
+            .setOwnerAddress(reused || absent ? "" : from.replicationAddress())
             .setDryRun(dryRun);
     try {
       return cluster.agents().adopt(to, request.build());

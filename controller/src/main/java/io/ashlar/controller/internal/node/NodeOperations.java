@@ -1,12 +1,15 @@
 package io.ashlar.controller.internal.node;
 
+import io.ashlar.controller.internal.disks.DiskRegistry;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.Candidates;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.RecordedDisks;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
 import java.util.List;
@@ -57,6 +60,22 @@ public final class NodeOperations {
           Kind.IN_PROGRESS, "node %s takes part in an adoption, which has to end first", name);
     }
     cluster.nodes().delete(node.id());
+  }
+
+  /** Gives up the node's absent disks, and accepts its reverted ones. Changes no disk or volume. */
+  public void acknowledgeDisks(String name) {
+    NodeId id = require(name).id();
+    DiskRegistry registry = cluster.nodes().disks();
+    registry.flush(id);
+    Versioned<NodeRecord> node = registry.read(id).orElseThrow(() -> notFound(name));
+    RecordedDisks disks = RecordedDisks.of(node.value());
+    if (disks.adoption().isPresent()) {
+      throw new RefusedException(
+          Kind.IN_PROGRESS, "node %s takes part in an adoption, which has to end first", name);
+    }
+    if (!registry.swap(node, disks.acknowledged())) {
+      throw new RefusedException(Kind.IN_PROGRESS, "the record of node %s is being changed", name);
+    }
   }
 
   public static RefusedException notFound(String name) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.node;
 
+import io.ashlar.controller.internal.disks.DiskRegistry;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.orchestrator.Events;
@@ -8,6 +9,7 @@ import io.ashlar.controller.state.Grave;
 import io.ashlar.controller.state.Operations;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.RecordedDisks;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
@@ -17,18 +19,44 @@ import io.ashlar.model.internal.AdoptionRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the records follow a pool that another node has opened. Every step is idempotent. */
-record ReplicaTransfer(Cluster cluster, Events events, NodeId from, NodeId to, String pool) {
+/**
+ * Makes the records follow a pool that another node has opened. Every step is idempotent.
+ *
+ * @param disks those of the former node, with the adoption
+ */
+record ReplicaTransfer(
+    Cluster cluster, Events events, NodeId from, NodeId to, RecordedDisks disks) {
   private static final Logger log = LoggerFactory.getLogger(ReplicaTransfer.class);
+
+  private String pool() {
+    return disks.adoption().orElseThrow().pool();
+  }
+
+  /** If the former node runs with other disks, it keeps its attachments. */
+  private boolean isFormerNodeGone() {
+    return !disks.adoption().orElseThrow().ofAbsent();
+  }
+
+  /** Of two pools of one class, only the adopter's list tells which one a replica is in. */
+  private Predicate<Member> adoptedMembers() {
+    Predicate<Member> inClass = it -> it.node().equals(from) && it.pool().equals(pool());
+    if (!disks.hasAbsentPool(pool())) {
+      return inClass;
+    }
+    Set<Long> arrived = incarnationsOnAdopter();
+    return inClass.and(it -> arrived.contains(it.incarnation()));
+  }
 
   /** Returns true once a consistent read has found nothing left to move. */
   boolean moveMembers() {
+    Predicate<Member> adopted = adoptedMembers();
     List<Versioned<VolumeRecord>> pending =
-        cluster.volumes().list().stream().filter(it -> isPending(it.value())).toList();
+        cluster.volumes().list().stream().filter(it -> isPending(it.value(), adopted)).toList();
     Set<VolumeId> ids = pending.stream().map(it -> it.value().id()).collect(Collectors.toSet());
     for (Versioned<VolumeRecord> volume : pending) {
       VolumeRecord record = volume.value();
@@ -37,21 +65,20 @@ record ReplicaTransfer(Cluster cluster, Events events, NodeId from, NodeId to, S
           record.needsSource() && ids.contains(record.source().orElseThrow().volume());
       // A creation chooses another node by itself.
       if (cluster.isSure(record) && record.operations().creating().isEmpty() && !awaitsSource) {
-        move(volume);
+        move(volume, adopted);
       }
     }
     return pending.isEmpty()
         && cluster.volumes().listFor("membership", from.value()).stream()
-            .noneMatch(it -> isPending(it.value()));
+            .noneMatch(it -> isPending(it.value(), adopted));
   }
 
-  private boolean isPending(VolumeRecord record) {
-    return record.usedBy(from)
-        || record.replicas().stream()
-            .anyMatch(it -> it.node().equals(from) && it.pool().equals(pool));
+  private boolean isPending(VolumeRecord record, Predicate<Member> adopted) {
+    return (isFormerNodeGone() && record.usedBy(from))
+        || record.replicas().stream().anyMatch(adopted);
   }
 
-  private void move(Versioned<VolumeRecord> volume) {
+  private void move(Versioned<VolumeRecord> volume, Predicate<Member> adopted) {
     VolumeRecord next = volume.value();
     Optional<Member> adding =
         next.operations()
@@ -62,15 +89,16 @@ record ReplicaTransfer(Cluster cluster, Events events, NodeId from, NodeId to, S
       cluster.tombstones().add(next.id(), adding.get());
       next = next.notAdding();
     }
-    if (next.usedBy(from)) {
+    if (isFormerNodeGone() && next.usedBy(from)) {
       next = next.revoked(from);
     }
-    next = next.withMembership(AdoptionRules.adopted(next.membership(), from, to, pool));
+    next = next.withMembership(AdoptionRules.adopted(next.membership(), from, to, adopted));
     if (cluster.volumes().swap(volume, next).isEmpty()) {
       return;
     }
     log.info("volume follows adopted disks volume={} node={} from={}", next.id(), to, from);
-    if (cluster.nodes().disks().dependsOnOriginals(volume.value().membership(), from, pool)
+    if (DiskRegistry.dependsOnOriginals(volume.value().membership(), from, disks.inAdoption())
+        && volume.value().replicas().stream().anyMatch(adopted)
         && !hasSameClaim()) {
       events.volume(
           next.id(),
@@ -90,7 +118,7 @@ record ReplicaTransfer(Cluster cluster, Events events, NodeId from, NodeId to, S
         .nodes()
         .claims()
         .of(from)
-        .filter(it -> it.disk().pool().equals(pool))
+        .filter(it -> disks.inAdoption().ids().contains(it.disk().id()))
         .filter(it -> cluster.nodes().claims().isAssigned(it.claim(), to))
         .isPresent();
   }

@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.status;
 
+import io.ashlar.controller.internal.disks.DiskRegistry;
 import io.ashlar.controller.internal.disks.Offer;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.nodes.NodeDirectory;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Disks of an unreachable node that another node can see. */
+/** Disks that their node no longer serves, and that another node can see. */
 final class AdoptionFindings {
   private AdoptionFindings() {}
 
@@ -42,7 +43,7 @@ final class AdoptionFindings {
         nodes
             .disks()
             .lastReport(adoption.node())
-            .filter(it -> nodes.disks().of(from).disk(it.getProblemDisk()).isPresent())
+            .filter(it -> nodes.disks().of(from).anyDisk(it.getProblemDisk()).isPresent())
             .map(it -> it.getProblem())
             .orElse("");
     return new Finding(
@@ -71,7 +72,12 @@ final class AdoptionFindings {
       Function<VolumeRecord, String> name) {
     return volumes.stream()
         .filter(VolumeRecord::exists)
-        .filter(it -> nodes.disks().dependsOnOriginals(it.membership(), offer.from(), offer.pool()))
+        .filter(it -> DiskRegistry.dependsOnOriginals(it.membership(), offer.from(), offer.disks()))
+        .filter(
+            it ->
+                !offer.absent()
+                    || it.replicas().stream()
+                        .anyMatch(member -> nodes.observations().presence(member).isDefect()))
         .map(it -> new Finding.Subject(it.id().value(), name.apply(it)))
         .toList();
   }
@@ -86,21 +92,36 @@ final class AdoptionFindings {
     return new Finding(
         Severity.WARNING,
         FindingCode.DISKS_ADOPTABLE,
-        "Node %s has %s, which is unreachable."
-            .formatted(offer.to(), disks(offer.from(), offer.pool())),
-        caution + "If the old machine is off and stays off, delete its Node object, or:",
+        "Node %s has %s, which %s."
+            .formatted(
+                offer.to(),
+                disks(offer.from(), offer.pool()),
+                offer.absent() ? "has come back without them" : "is unreachable"),
+        caution + remedy(offer),
         adopt(offer).command(),
         exposed,
         exposed.size(),
         List.of(adopt(offer)));
   }
 
+  private static String remedy(Offer offer) {
+    if (offer.replacesPool()) {
+      return "The adoption removes the empty pool of node %s. If the old machine is off and stays off:"
+          .formatted(offer.to());
+    }
+    return offer.absent()
+        ? "If the old machine is off and stays off, or was reinstalled:"
+        : "If the old machine is off and stays off, delete its Node object, or:";
+  }
+
   private static Finding notAdoptable(Offer offer) {
     String reason = offer.problem();
     if (reason.isEmpty()) {
       reason =
-          offer.occupied()
-              ? "it has its own disks of that class, and pools cannot be merged"
+          offer.own() == Offer.OwnPool.HOLDS_REPLICAS
+              ? ("its own pool of that class holds replicas, and pools cannot be merged. Empty it"
+                      + " with \"ashlar node drain %s --wait\", and uncordon it after the adoption")
+                  .formatted(offer.to())
               : "it has found only %d of the %d".formatted(offer.seen(), offer.total());
     }
     return new Finding(
@@ -108,8 +129,9 @@ final class AdoptionFindings {
         FindingCode.DISKS_NOT_ADOPTABLE,
         "Node %s cannot adopt %s: %s."
             .formatted(offer.to(), disks(offer.from(), offer.pool()), reason),
-        "Nothing was changed. Attach all the original disks to a node that has none of their class."
-            + " The command checks them again, and also searches devices outside the filter.",
+        "Nothing was changed. Attach all the original disks to a node that has no replica in their"
+            + " class. The command checks them again, and also searches devices outside the"
+            + " filter.",
         adopt(offer).command());
   }
 }

@@ -57,6 +57,11 @@ public enum FindingCode {
           + " certificates invalid.",
       "Set the wrong clock, and enable time synchronization. The node joins by itself.",
       "certificates.md#a-node-is-locked-out"),
+  CLUSTER_ID_MISMATCH(
+      "A node has data of another cluster, or a new metadata store has taken another id than its"
+          + " nodes have.",
+      "Keep the node's disks. If the store was lost, run `ashlar cluster set-id`.",
+      "recovery.md#the-nodes-are-refused"),
   CLUSTER_KEY_NOT_SAVED(
       "Data depends on the cluster key, and no copy of that key has been checked.",
       "Run `ashlar cluster recovery-kit FILE`, store the file elsewhere, and check it with"
@@ -109,6 +114,16 @@ public enum FindingCode {
       "A disk is 95% full, although its pool has space.",
       "Let balancing move shards, grow the disk, or add a larger one.",
       "troubleshooting.md#a-pool-is-full"),
+  DISKS_ABSENT(
+      "A node has started without disks that it had: a mount is missing, or it was reinstalled.",
+      "Check its mounts first, or adopt the disks on another node. If they are lost for good, run"
+          + " `ashlar node acknowledge-disks`.",
+      "troubleshooting.md#a-node-was-reinstalled-or-restored"),
+  DISKS_REVERTED(
+      "A node has started with an earlier copy of a disk, as after a restore from an image.",
+      "Start it with the newer disks if they exist. Otherwise check the listed volumes, and run"
+          + " `ashlar node acknowledge-disks`.",
+      "troubleshooting.md#a-node-was-reinstalled-or-restored"),
   DISKS_ADOPTABLE(
       "A node has all disks of a pool whose own node is unreachable.",
       "If the old machine stays off, run `ashlar node adopt`, or delete its Node object.",
@@ -234,6 +249,10 @@ public enum FindingCode {
       "No registered node provides storage.",
       "Start a node daemon with a disk, or read its log.",
       "troubleshooting.md#the-installation-or-a-rollout-does-not-finish"),
+  NODE_CANNOT_START(
+      "A node's daemon has refused to start, or the controllers refuse to register it.",
+      "Follow the reason in the message.",
+      "troubleshooting.md#a-node-was-reinstalled-or-restored"),
   NODE_CORDONED(
       "A node is cordoned or draining, and takes no new replicas.",
       "Uncordon it after the maintenance.",

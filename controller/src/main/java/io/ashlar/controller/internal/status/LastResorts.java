@@ -63,6 +63,7 @@ record LastResorts(Cluster cluster, Predicate<NodeId> lockedOut) {
     // A node that is locked out, is about to be adopted, or has yet to report may have the data.
     if (!isIdle(volume)
         || volume.replicas().stream().map(Member::node).anyMatch(lockedOut)
+        || StartFindings.awaitsAbsentPool(cluster, volume)
         || !cluster.nodes().isLivenessKnown()
         || reachable().anyMatch(it -> !cluster.nodes().observations().isCurrent(it))) {
       return Optional.empty();

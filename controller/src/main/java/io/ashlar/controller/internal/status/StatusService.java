@@ -5,6 +5,7 @@ import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.internal.attachment.PowerLossService;
 import io.ashlar.controller.internal.disks.Offer;
 import io.ashlar.controller.internal.health.UnrecordedReplicas;
+import io.ashlar.controller.internal.health.VolumeHealth;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.internal.volume.VolumeLookup;
@@ -193,25 +194,36 @@ public final class StatusService {
       Function<VolumeRecord, String> name,
       SpaceFindings space,
       NetworkFindings network) {
+    VolumeHealth health = cluster.health().assess(volume);
     return new VolumeFindings.Volume(
         new Finding.Subject(volume.id().value(), name.apply(volume)),
-        cluster.health().assess(volume),
+        health,
         !cluster.nodes().haveSpoken() || cluster.isSure(volume),
         space.isStalled(volume.id()),
         network.on(volume),
-        causes(volume));
+        causes(volume, health));
   }
 
-  private Set<VolumeFindings.Cause> causes(VolumeRecord volume) {
+  private Set<VolumeFindings.Cause> causes(VolumeRecord volume, VolumeHealth health) {
     Set<VolumeFindings.Cause> causes = EnumSet.noneOf(VolumeFindings.Cause.class);
     if (volume.replicas().stream().anyMatch(it -> it.inSync() && lockedOut.test(it.node()))) {
       causes.add(VolumeFindings.Cause.LOCKOUT);
+    }
+    if (volume.replicas().stream().anyMatch(it -> it.inSync() && isRefused(it.node()))) {
+      causes.add(VolumeFindings.Cause.REFUSED_START);
+    }
+    if (!health.loss().replicas().isEmpty() && StartFindings.awaitsAbsentPool(cluster, volume)) {
+      causes.add(VolumeFindings.Cause.ABSENT_POOL);
     }
     if (volume.replicas().stream().anyMatch(cluster.nodes().dependencies()::isStalled)
         && volume.replicas().stream().anyMatch(cluster.health()::isIntact)) {
       causes.add(VolumeFindings.Cause.HUNG_DISK);
     }
     return causes;
+  }
+
+  private boolean isRefused(NodeId node) {
+    return cluster.nodes().refusals().isRetrying(node) && !cluster.nodes().isReachable(node);
   }
 
   private List<Finding> findingsOf(NodeStatus node) {
@@ -242,12 +254,14 @@ public final class StatusService {
     backups.ifPresent(it -> all.addAll(new HistoryFindings(cluster, it, records, name).all()));
     RecoveredSnapshotFindings.of(records, name, samples.values()).ifPresent(all::add);
     Set<NodeId> expected = Offer.expected(cluster.nodes());
-    Predicate<NodeId> explained = lockedOut.or(expected::contains).or(cluster.nodes()::awaitsClaim);
+    Predicate<NodeId> explained =
+        lockedOut.or(expected::contains).or(cluster.nodes()::awaitsClaim).or(this::isRefused);
     all.addAll(new PoolClaimFindings(cluster.nodes()).all());
     all.addAll(DeclaredDiskFindings.of(cluster.nodes()));
     all.addAll(AdoptionFindings.of(cluster.nodes(), records, name));
+    all.addAll(StartFindings.ofDisks(cluster, samples, name));
     nodes.stream()
-        .filter(node -> !explained.test(node.id()))
+        .filter(node -> node.reachable() ? !lockedOut.test(node.id()) : !explained.test(node.id()))
         .forEach(node -> all.addAll(findingsOf(node)));
     all.addAll(network.all());
     all.addAll(OperationFindings.of(stalled.get()));
@@ -283,7 +297,11 @@ public final class StatusService {
   }
 
   private String summary(List<Finding> findings, List<VolumeFindings.Volume> volumes) {
-    if (volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.DATA_LOST))) {
+    if (volumes.stream()
+        .anyMatch(
+            it ->
+                it.health().has(VolumeFault.Kind.DATA_LOST)
+                    && !it.causes().contains(VolumeFindings.Cause.ABSENT_POOL))) {
       return "Data was lost.";
     }
     if (findings.stream().anyMatch(it -> it.kind() == FindingCode.SPLIT_BRAIN)) {

@@ -22,6 +22,10 @@ final class VolumeFindings {
   enum Cause {
     /** A node with an in-sync replica runs, but cannot authenticate. */
     LOCKOUT,
+    /** The node of an in-sync replica keeps trying to start or to register. */
+    REFUSED_START,
+    /** No in-sync replica is left, and a node has come back without the pool that had one. */
+    ABSENT_POOL,
     /** A disk hangs under one replica, and another replica is intact. */
     HUNG_DISK
   }
@@ -71,6 +75,13 @@ final class VolumeFindings {
       List.of(
           new Rule(
               Severity.CRITICAL,
+              FindingCode.VOLUME_UNAVAILABLE,
+              it -> it.causes().contains(Cause.ABSENT_POOL),
+              "in-sync replicas only on disks that their node has come back without",
+              "The data returns with the disks. Follow the finding about them.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
               FindingCode.DATA_LOST,
               it -> it.lostAllReplicas() && it.assessed().promotable().isPresent(),
               "lost every in-sync replica; an outdated one survives",
@@ -116,6 +127,13 @@ final class VolumeFindings {
               it -> it.health().available() == 0 && it.causes().contains(Cause.LOCKOUT),
               "in-sync replicas on nodes that are locked out",
               "No data is lost. Follow the finding about those nodes' certificates or clocks.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              FindingCode.VOLUME_UNAVAILABLE,
+              it -> it.health().available() == 0 && it.causes().contains(Cause.REFUSED_START),
+              "in-sync replicas on nodes that cannot start or register",
+              "Follow the finding about those nodes.",
               INSPECT),
           new Rule(
               Severity.CRITICAL,

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -26,11 +27,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskReporter implements HeartbeatListener {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReporter.class);
-  private static final int FOREIGN_MAX = 256;
+  private static final int IDS_MAX = 256;
 
   private final IntSupplier featureLevel;
   private final Consumer<String> superseded;
   private final Map<String, List<PoolDisk>> pools = new TreeMap<>();
+  private final Map<String, Set<Long>> removed = new TreeMap<>();
   private final NodeDiskReport.Builder report = NodeDiskReport.newBuilder();
   private boolean complete;
   private volatile Optional<String> declared = Optional.empty();
@@ -55,15 +57,19 @@ public final class DiskReporter implements HeartbeatListener {
             (id, lsn) -> {
               PoolDisk.Builder disk = PoolDisk.newBuilder().setId(id).setPool(diskClass);
               lsn.ifPresent(disk::setDurableLsn);
+              disks.openedLsn(id).ifPresent(disk::setOpenedLsn);
               now.add(disk.build());
             });
-    update(diskClass, now);
+    update(diskClass, now, disks.removed());
   }
 
-  private synchronized void update(String diskClass, List<PoolDisk> disks) {
-    if (!disks.equals(pools.put(diskClass, disks))) {
-      report.setSequence(report.getSequence() + 1).clearDisks();
+  private synchronized void update(String diskClass, List<PoolDisk> disks, Set<Long> gone) {
+    boolean changed = !disks.equals(pools.put(diskClass, disks));
+    changed |= !gone.equals(removed.put(diskClass, gone));
+    if (changed) {
+      report.setSequence(report.getSequence() + 1).clearDisks().clearRemoved();
       pools.values().forEach(report::addAllDisks);
+      removed.values().stream().flatMap(Set::stream).limit(IDS_MAX).forEach(report::addRemoved);
     }
   }
 
@@ -78,7 +84,7 @@ public final class DiskReporter implements HeartbeatListener {
   }
 
   synchronized void foreign(SortedSet<Long> disks) {
-    List<Long> ids = disks.stream().limit(FOREIGN_MAX).toList();
+    List<Long> ids = disks.stream().limit(IDS_MAX).toList();
     if (!ids.equals(report.getForeignList())) {
       report.clearForeign().addAllForeign(ids).clearProblemDisk().clearProblem();
     }
@@ -113,7 +119,11 @@ public final class DiskReporter implements HeartbeatListener {
   @Override
   public synchronized Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
     if (complete && Feature.DISK_ADOPTION.enabledAt(featureLevel.getAsInt())) {
-      request.setDisks(report.build());
+      NodeDiskReport.Builder sent = report.build().toBuilder();
+      if (!Feature.NODE_IDENTITY.enabledAt(featureLevel.getAsInt())) {
+        sent.clearRemoved().getDisksBuilderList().forEach(PoolDisk.Builder::clearOpenedLsn);
+      }
+      request.setDisks(sent);
     }
     return reply -> {
       if (reply.hasDeclaredDisks()) {

@@ -67,34 +67,59 @@ public final class PoolAdopter {
 
   private void take(Handover.Wanted wanted, AdoptRequest request)
       throws IOException, DiskRefusal, InterruptedException {
-    requireNoDisks(wanted.pool());
+    requireEmpty(wanted.pool());
     requireDown(wanted.labels().getFirst(), request.getOwnerAddress());
     try (Handover.Locked locked = handover.lock(wanted, List.of())) {
       if (request.getDryRun()) {
         return;
       }
-      if (!classes.pool(wanted.pool()).retire()) {
-        throw hasDisks(wanted.pool());
+      DiskChanges own = classes.pool(wanted.pool());
+      // A replica that arrives meanwhile keeps its disk, and the removal is refused.
+      for (DiskChanges.View disk : ownDisks(own)) {
+        own.remove(Long.parseUnsignedLong(disk.id(), 16));
+      }
+      if (!own.retire()) {
+        throw new DiskRefusal(
+            DiskRefusal.Kind.WRONG_STATE, "%s has just received a disk: retry", handover.self());
       }
       handover.commit(wanted, locked);
     }
   }
 
   /** Two pools cannot be merged: both may hold a replica of one volume. */
-  private void requireNoDisks(String pool) throws DiskRefusal, InterruptedException {
+  private void requireEmpty(String pool) throws DiskRefusal, InterruptedException {
     DiskChanges own = classes.pools().get(pool);
-    if (own != null && own.list().stream().anyMatch(it -> !it.id().isEmpty())) {
-      throw hasDisks(pool);
+    if (own == null) {
+      return;
+    }
+    int replicas = own.replicaCount();
+    if (replicas > 0) {
+      throw new DiskRefusal(
+          DiskRefusal.Kind.WRONG_STATE,
+          "%s has %d replicas in its own pool of class %s, and pools cannot be merged: empty it"
+              + " with \"ashlar node drain %s --wait\" and uncordon it after the adoption, or"
+              + " attach the disks to another node",
+          handover.self(),
+          replicas,
+          pool,
+          handover.self());
+    }
+    for (DiskChanges.View disk : ownDisks(own)) {
+      if (disk.state() == DiskChanges.State.LEFT_OUT || disk.state() == DiskChanges.State.FAILED) {
+        throw new DiskRefusal(
+            DiskRefusal.Kind.WRONG_STATE,
+            "disk %s of %s is missing or has failed, and may hold replicas: bring it back, or give"
+                + " it up with \"ashlar disk remove --node %s %s\"",
+            disk.id(),
+            handover.self(),
+            handover.self(),
+            disk.id());
+      }
     }
   }
 
-  private DiskRefusal hasDisks(String pool) {
-    return new DiskRefusal(
-        DiskRefusal.Kind.WRONG_STATE,
-        "%s has its own disks of class %s, and pools cannot be merged: attach the disks to a node"
-            + " that starts without any of that class",
-        handover.self(),
-        pool);
+  private static List<DiskChanges.View> ownDisks(DiskChanges pool) throws InterruptedException {
+    return pool.list().stream().filter(it -> !it.id().isEmpty()).toList();
   }
 
   /** A node that has only lost the controllers still writes, to the originals of these disks. */

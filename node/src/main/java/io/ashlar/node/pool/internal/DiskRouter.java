@@ -111,11 +111,7 @@ public final class DiskRouter {
   public void remove(long id) throws DiskRefusal, InterruptedException {
     lock();
     try {
-      String name = classOf(id);
-      boolean otherClassWorks =
-          list().stream()
-              .anyMatch(it -> !it.diskClass.equals(name) && it.disk.state() == State.IN_USE);
-      classes.pool(name).remove(id, otherClassWorks);
+      classes.pool(classOf(id)).remove(id);
     } finally {
       changing.unlock();
     }

@@ -142,10 +142,31 @@ final class PoolAdopterTest {
   }
 
   @Test
-  void aNodeWithItsOwnDiskIsRefused() throws Exception {
+  void anEmptyPoolIsReplaced() throws Exception {
     pool = open("c", "new");
     pool.changes().add(blank("own"), 0, false);
-    assertThat(adopt(request).getReason()).contains("pools cannot be merged");
+    pool.changes().add(blank("own-too"), 0, false);
+    assertThat(adopt(request.clone().setDryRun(true)).getState()).isEqualTo(State.DONE);
+    assertThat(onLoop(pool::positions)).hasSize(2);
+
+    assertThat(adopt(request).getState()).isEqualTo(State.DONE);
+    requireBothReplicas();
+    stop();
+    pool = open("c", "new");
+    requireBothReplicas();
+    assertThat(pool.changes().list()).map(it -> it.path()).containsExactlyInAnyOrder(one, two);
+    assertThat(pool.removed()).hasSize(2);
+  }
+
+  @Test
+  void aPoolWithAReplicaIsRefusedWithTheCommandThatEmptiesIt() throws Exception {
+    pool = open("c", "new");
+    pool.changes().add(blank("own"), 0, false);
+    create("vol-3");
+    assertThat(adopt(request).getReason())
+        .contains("pools cannot be merged", "ashlar node drain new");
+    assertThatThrownBy(() -> pool.changes().add(one, 0, false))
+        .hasMessageContaining("ashlar node adopt old --on new");
     assertThat(labels()).containsOnly("old");
   }
 

@@ -38,6 +38,11 @@ public record RecoveryResource(ApiServices context) implements Resource {
         new Resource.Route(
             HandlerType.POST, "/recovery/discard", "nothing was discarded", this::discard),
         new Resource.Route(
+            HandlerType.PUT,
+            "/recovery/cluster-id",
+            "the cluster's id was not changed",
+            this::setClusterId),
+        new Resource.Route(
             HandlerType.GET,
             "/recovery/manifests",
             "the manifests were not generated",
@@ -83,6 +88,19 @@ public record RecoveryResource(ApiServices context) implements Resource {
     Set<String> ids =
         new Request(null, Json.read(exchange, Discard.class).volumes()).scope().volumes();
     Json.respond(exchange, 200, Json.TYPE, new Discard(recovery().discard(ids)));
+  }
+
+  private record ClusterId(String id) {}
+
+  private void setClusterId(Context exchange) {
+    Requests.requireOnly(exchange, Set.of());
+    ClusterId wanted = Json.read(exchange, ClusterId.class);
+    if (context.clusterIds().isEmpty()) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE, "this server registers no nodes");
+    }
+    context.clusterIds().get().set(Objects.toString(wanted.id(), ""));
+    Json.respond(exchange, 200, Json.TYPE, wanted);
   }
 
   private void manifests(Context exchange) {

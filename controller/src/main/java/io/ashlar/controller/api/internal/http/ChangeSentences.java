@@ -56,6 +56,10 @@ final class ChangeSentences {
               "Revoked the credentials of node {node}[, except its certificate{?tokensOnly}]"),
           entry("POST /authority/rotate", "Started to replace the certificate authority"),
           entry("POST /nodes/{node}/adoption", "Had the disks of node {node} adopted"),
+          entry(
+              "POST /nodes/{node}/acknowledge-disks",
+              "Acknowledged the absent and reverted disks of node {node}"),
+          entry("PUT /recovery/cluster-id", "Set the cluster's id[ to {id}]"),
           entry("POST /nodes/{node}/token", "Issued a token for node {node}"),
           entry(
               "POST /nodes/{node}/disks", "Added disk {path} to node {node}[, erasing it{?erase}]"),

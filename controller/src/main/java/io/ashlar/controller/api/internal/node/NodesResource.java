@@ -59,6 +59,11 @@ public final class NodesResource implements Resource {
         new Route(HandlerType.DELETE, "/nodes/{node}", "the node was not deleted", this::delete),
         new Route(
             HandlerType.POST, "/nodes/{node}/adoption", "the disks were not adopted", this::adopt),
+        new Route(
+            HandlerType.POST,
+            "/nodes/{node}/acknowledge-disks",
+            "the disks were not acknowledged",
+            this::acknowledgeDisks),
         new Route(HandlerType.POST, "/nodes/{node}/token", "no token was made", this::token));
   }
 
@@ -95,6 +100,12 @@ public final class NodesResource implements Resource {
         Json.TYPE,
         new AdoptionService(cluster)
             .adopt(new NodeId(exchange.pathParam("node")), new NodeId(adopter)));
+  }
+
+  private void acknowledgeDisks(Context exchange) {
+    Requests.requireOnly(exchange, Set.of());
+    operations.acknowledgeDisks(exchange.pathParam("node"));
+    get(exchange);
   }
 
   /** The credentials with which a daemon joins as this node. */

@@ -2,10 +2,12 @@ package io.ashlar.cli.internal.command.cluster;
 
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.ClusterId;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.ClusterView;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /** {@code ashlar cluster}. */
 @Command(
@@ -17,6 +19,7 @@ import picocli.CommandLine.Command;
       ClusterRecover.class,
       ClusterRecoveryKit.class,
       ClusterDiscard.class,
+      ClusterCommands.SetId.class,
       ClusterRotateCa.class
     })
 public final class ClusterCommands {
@@ -28,6 +31,25 @@ public final class ClusterCommands {
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
       print(api.call(Operations.getCluster()), new ClusterView());
+    }
+  }
+
+  @Command(
+      name = "set-id",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Gives a new metadata store the id of the cluster whose nodes it refuses.",
+        "Those nodes then rejoin. No disk or volume is changed."
+      })
+  static final class SetId extends Verb {
+    @Parameters(paramLabel = "ID", description = "The nodes' cluster, as 'ashlar status' shows it.")
+    private String id;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      print(
+          api.call(Operations.setClusterId(ClusterId.builder().id(id).build())),
+          "The cluster's id is %s. Its nodes rejoin by themselves.%n".formatted(id));
     }
   }
 }

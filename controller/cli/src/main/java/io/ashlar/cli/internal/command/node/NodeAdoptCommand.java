@@ -16,9 +16,10 @@ import picocli.CommandLine.Parameters;
     name = "adopt",
     mixinStandardHelpOptions = true,
     description = {
-      "Has another node take over the disks of a node that is off.",
-      "Attach all disks of a pool to a node that has none of their class. Their replicas resync"
-          + " only what they have missed, and the old node is removed from the cluster."
+      "Has another node take over the disks of a node that is off, or was reinstalled.",
+      "Attach all disks of a pool to a node that has no replica in their class; its empty pool is"
+          + " replaced. The replicas resync only what they have missed, and an old node that is off"
+          + " is removed from the cluster."
     })
 final class NodeAdoptCommand extends Verb {
   @Parameters(paramLabel = "OLD", description = "The node that had the disks.")

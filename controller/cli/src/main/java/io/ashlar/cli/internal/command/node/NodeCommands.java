@@ -7,6 +7,7 @@ import io.ashlar.cli.internal.client.generated.Node;
 import io.ashlar.cli.internal.client.generated.NodeChange;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Scheduling;
+import io.ashlar.cli.internal.command.Confirmation;
 import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.NodeView;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Parameters;
       NodeCommands.Drain.class,
       NodeCommands.Delete.class,
       NodeAdoptCommand.class,
+      NodeCommands.AcknowledgeDisks.class,
       NodeTokenCommand.class,
       NodeRevokeCommand.class
     })
@@ -122,6 +124,27 @@ public final class NodeCommands {
     protected void run(Api api) throws Failure, InterruptedException {
       api.send(Operations.deleteNode(name));
       out().println("node " + name + " is deleted");
+    }
+  }
+
+  @Command(
+      name = "acknowledge-disks",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Accepts that a node has come back without its disks, or with earlier copies of them.",
+        "No disk or volume is changed, but no other node can adopt the absent disks afterwards."
+      })
+  static final class AcknowledgeDisks extends NodeVerb {
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      if (!yes) {
+        Confirmation.ask(
+            "Give up the absent or newer disks of node " + name + "?", "nothing was acknowledged");
+      }
+      print(api.call(Operations.acknowledgeDisks(name)), VIEW);
     }
   }
 

@@ -1,0 +1,54 @@
+package io.ashlar.controller.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.control.v1.Pool;
+import io.ashlar.control.v1.RegisterRequest;
+import io.ashlar.controller.state.NodeRecord;
+import io.ashlar.controller.store.embedded.EmbeddedStore;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class RegistrationTest {
+  private static final String OLD_CLUSTER = "00000000000000c1";
+
+  @TempDir Path folder;
+
+  private static RegisterRequest.Builder request() {
+    return RegisterRequest.newBuilder()
+        .setNodeId("n1")
+        .setStateDirId(1)
+        .setBootId("boot")
+        .setAgentAddress("one:1")
+        .setReplicationAddress("one:2");
+  }
+
+  @Test
+  void aReleasedDaemonInItsFirstProcessDoesNotGiveANewStoreItsId() {
+    try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
+      ClusterIdentity identity = new ClusterIdentity(store, () -> 1);
+      Pool open = Pool.newBuilder().setName("default").setTotalBytes(1 << 30).build();
+      identity.join(request().setFeatureLevel(5).addPools(open).build());
+
+      assertThat(identity.join(request().setClusterId(OLD_CLUSTER).build())).isEqualTo(OLD_CLUSTER);
+    }
+  }
+
+  @Test
+  void aCloneOfARunningMachineIsRefusedButARestartIsNot() {
+    NodeRecord running = ControlMapping.node(request().build());
+    Optional<NodeStatus> alive = Optional.of(new NodeStatus(running, true));
+    NodeRecord clone =
+        ControlMapping.node(request().setBootId("other").setAgentAddress("two:1").build());
+
+    assertThatThrownBy(() -> Registrations.requireNameFree(clone, alive))
+        .hasMessageContaining("Power one of the two machines off");
+    Registrations.requireNameFree(clone, Optional.of(new NodeStatus(running, false)));
+    Registrations.requireNameFree(ControlMapping.node(request().setBootId("next").build()), alive);
+    Registrations.requireNameFree(
+        ControlMapping.node(request().setAgentAddress("two:1").build()), alive);
+  }
+}
