@@ -196,6 +196,7 @@ final class ControlPlane {
             Optional.of(backups),
             tasks.unguarded()::overdue,
             tasks.fileSystems()::overdue);
+    status.includeFullFileSystems(tasks.fileSystems()::full);
     backend.resources().ifPresent(it -> startDeclared(it, store, claims.orElseThrow()));
     status.include(() -> StartFindings.ofRefusals(clusterIds));
     reportDependencies();

@@ -113,8 +113,7 @@ final class PeriodicTasks {
     periodic.onClose(surveys::close);
     periodic.every(TICK, "rollout-gate", rollouts::step);
     periodic.every(TICK.multipliedBy(5), "unguarded-nodes", unguarded::step);
-    orchestrator.ifPresent(
-        _ -> periodic.every(TICK.multipliedBy(10), "file-systems", fileSystems::step));
+    periodic.every(TICK.multipliedBy(10), "file-systems", fileSystems::step);
     detector.ifPresent(it -> periodic.every(TICK, "node-loss", it::step));
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.node;
 import io.ashlar.model.internal.Feature;
 import io.ashlar.node.admin.DisksService;
 import io.ashlar.node.disk.Remedies;
+import io.ashlar.node.internal.health.NewDiskNotes;
 import io.ashlar.node.kubelet.RegistrationOptions;
 import io.ashlar.node.pool.Opening;
 import io.ashlar.node.rehearsal.Rehearsal;
@@ -81,7 +82,9 @@ final class NodeDaemon implements AutoCloseable {
     engine.awaitPools();
 
     // I/O does not wait for anything below.
-    DisksService disks = new DisksService(engine.pools, telemetry.progress::describe);
+    DisksService disks =
+        new DisksService(
+            engine.pools, telemetry.progress::describe, new NewDiskNotes(telemetry.hostSpace));
     this.mounts = new MountServices(node, cluster.controller, engine, devices.attachments);
     this.moves = new DiskMoves(node, engine.pools, telemetry.disks);
     this.agent = new AgentServer(node, cluster, engine, devices, mounts, disks, moves, telemetry);

@@ -7,13 +7,16 @@ import io.ashlar.node.agent.VolumeProblems;
 import io.ashlar.node.attach.Attachments;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.internal.adoption.DiskReporter;
+import io.ashlar.node.internal.health.HostSpace;
 import io.ashlar.node.internal.health.ProgressMonitor;
 import io.ashlar.node.internal.rpc.AgentService;
+import io.ashlar.node.kubelet.RegistrationOptions;
 import java.util.concurrent.TimeUnit;
 
 /** The state that heartbeats, metrics and readiness report. */
 final class Telemetry {
   final NodeMetrics metrics = new NodeMetrics();
+  final HostSpace hostSpace;
   final ProgressMonitor progress;
   final EngineSampler sampler;
   final VolumeProblems problems;
@@ -25,7 +28,9 @@ final class Telemetry {
 
   Telemetry(NodeResources node) {
     this.node = node;
-    this.progress = new ProgressMonitor(node.config.node(), node.dependencies, node.clock, metrics);
+    this.hostSpace = new HostSpace(node.config.kubelet().map(RegistrationOptions::folder));
+    this.progress =
+        new ProgressMonitor(node.config.node(), node.dependencies, node.clock, metrics, hostSpace);
     this.disks =
         new DiskReporter(
             node.level::current,

@@ -127,7 +127,7 @@ public final class DataDisk implements AutoCloseable {
             sign(identity);
           }
           long begun = System.nanoTime();
-          LogStore store = LogStore.open(writeBack(memory, timers), pool, timers, options);
+          LogStore store = openFormatted(options, memory, timers);
           handedOn = true;
           node = options.node();
           LOG.info(
@@ -138,6 +138,21 @@ public final class DataDisk implements AutoCloseable {
               store.opened());
           return store;
         });
+  }
+
+  /** Only here is the disk known to be this node's own, which is when a rebuild is the remedy. */
+  private LogStore openFormatted(StoreOptions options, Optional<KeptMemory> memory, Timers timers)
+      throws IOException {
+    try {
+      return LogStore.open(writeBack(memory, timers), pool, timers, options);
+    } catch (StoreOpenException damaged) {
+      throw new DiskRefusedException(
+          path,
+          damaged.getMessage()
+              + ". To continue without its data, replace it with a blank disk; volumes with"
+              + " replicas on other nodes are then rebuilt",
+          damaged);
+    }
   }
 
   /**

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 public final class DiskRefusedException extends IOException {
   private static final long serialVersionUID = 1;
 
+  /**
+   * @param problem ends in the advice that fits it, if any does
+   */
   public DiskRefusedException(Path path, String problem) {
-    super(
-        ("%s is refused: %s. It was not formatted. To continue without its data, replace it"
-                + " with a blank disk; volumes with replicas on other nodes are then rebuilt")
-            .formatted(path, problem));
+    super("%s is refused: %s. It was not formatted".formatted(path, problem));
   }
 
   DiskRefusedException(Path path, String problem, Throwable cause) {

@@ -34,7 +34,8 @@ public enum ParameterType {
   KEYS("parameter names such as iops-limit,replicas, or all, or none"),
   RESTORE_POINT("the id of a backup, a volume or a cluster, or newest"),
   READ_POLICY("zone, any or nearest"),
-  CLONE_MODE("full or linked");
+  CLONE_MODE("full or linked"),
+  INODE_RATIO("a size from 4Ki to 64Mi");
 
   private static final String PERCENT = " ?(%|pct|percent)";
 
@@ -71,6 +72,7 @@ public enum ParameterType {
       case IOPS -> limit(lower.replaceFirst("(?<=[0-9])k$", "000"), Long::parseLong, 10);
       case BANDWIDTH -> limit(lower.replaceFirst("/s$", ""), ByteSizes::parse, 1 << 20);
       case CLONE_MODE -> matching(lower, "full|linked");
+      case INODE_RATIO -> inodeRatio(lower);
       case SQUASH -> matching(lower, "none|root|rootuid|all");
       case READ_POLICY ->
           matching(
@@ -117,6 +119,18 @@ public enum ParameterType {
       long value = text.matches("none|off|unlimited") ? 0 : parser.applyAsLong(text);
       return value == 0 || (value >= min && value <= 1L << 40)
           ? Optional.of(Long.toString(value))
+          : Optional.empty();
+    } catch (IllegalArgumentException invalid) {
+      return Optional.empty();
+    }
+  }
+
+  /** From one inode for each block to the most that mke2fs accepts. */
+  private static Optional<String> inodeRatio(String text) {
+    try {
+      long bytes = ByteSizes.parse(text);
+      return bytes >= 4 << 10 && bytes <= 64 << 20
+          ? Optional.of(Long.toString(bytes))
           : Optional.empty();
     } catch (IllegalArgumentException invalid) {
       return Optional.empty();

@@ -134,6 +134,16 @@ public enum VolumeParameter {
       "zone",
       "Which other replicas serve reads once the nearest is saturated: those in the client's zone,"
           + " any, or none (nearest)."),
+  BYTES_PER_INODE(
+      Support.IMMUTABLE,
+      ParameterType.INODE_RATIO,
+      "",
+      "Gives a new ext4 file system one inode for this many bytes. Lower it for many small files."),
+  BACKUP_EXEMPT(
+      Support.MUTABLE,
+      ParameterType.FLAG,
+      "false",
+      "The production checklist asks for no backup or drill of the volume, as for a cache."),
   NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),

@@ -149,15 +149,19 @@ public final class StoreFormat {
 
   /**
    * Where signatures of file systems, partition tables and volume managers are, in pieces of {@link
-   * #PROBE_BYTES}: the first MiB and the last 64 KiB.
+   * #PROBE_BYTES}: the first and the last MiB.
    */
   private static long[] signatures(Disk disk) {
-    int first = Math.toIntExact(Format.DATA_OFFSET / PROBE_BYTES);
-    long[] places = new long[first + 1];
-    for (int i = 0; i < first; i++) {
+    int pieces = Math.toIntExact(Format.DATA_OFFSET / PROBE_BYTES);
+    long end = disk.sizeBytes() & -Format.PAGE_BYTES;
+    int last = (int) Math.min(pieces, (end - Format.DATA_OFFSET) / PROBE_BYTES);
+    long[] places = new long[pieces + last];
+    for (int i = 0; i < pieces; i++) {
       places[i] = (long) i * PROBE_BYTES;
     }
-    places[first] = (disk.sizeBytes() - PROBE_BYTES) & -Format.PAGE_BYTES;
+    for (int i = 0; i < last; i++) {
+      places[pieces + i] = end - (long) (last - i) * PROBE_BYTES;
+    }
     return places;
   }
 

@@ -89,10 +89,11 @@ public record Schedules(BackupContext context) {
 
   /**
    * Makes the last run due again if it had a problem. A run is idempotent, so it takes only the
-   * snapshots and backups that are missing.
+   * snapshots and backups that are missing. Also repeats the drills that have failed.
    */
   @Internal
   public Versioned<ScheduleRecord> retry(String name) {
+    context.wiring().drills().repeatFailed(name);
     return records()
         .update(
             get(name).key(),

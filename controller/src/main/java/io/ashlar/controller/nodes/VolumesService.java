@@ -31,6 +31,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.model.internal.VolumeNodes;
@@ -374,6 +375,10 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     VolumeView view =
         ControlMapping.volume(
             new Versioned<>(volume.key(), known, revision(volume)), this::replicationAddress);
+    String bytesPerInode = VolumeParameter.BYTES_PER_INODE.in(volume.value().spec().settings());
+    if (!bytesPerInode.isEmpty()) {
+      view = view.toBuilder().setBytesPerInode(Integer.parseInt(bytesPerInode)).build();
+    }
     if (volumes.allows(Feature.LINK_REPORTS)) {
       view =
           view.toBuilder()

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.controller.internal.clone.Family;
 import io.ashlar.controller.reconcile.internal.LinkSupervisor;
 import io.ashlar.controller.reconcile.internal.MultiAttachSupervisor;
 import io.ashlar.controller.reconcile.replica.AttachedRepair;
@@ -16,6 +17,7 @@ import io.ashlar.controller.reconcile.volume.DeletionReconciler;
 import io.ashlar.controller.reconcile.volume.ExpansionReconciler;
 import io.ashlar.controller.state.Operations;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
@@ -143,6 +145,11 @@ public final class VolumeReconciler {
       return changed.get();
     }
     if (record.copiesMissing() > 0) {
+      Optional<VolumeSpec> fewer = Family.of(cluster, record).withoutUnneededReplicas();
+      if (fewer.isPresent()) {
+        cluster.volumes().swap(volume, record.withSpec(fewer.get()));
+        return Step.AGAIN;
+      }
       Step begun = addition.begin(volume);
       return begun instanceof Step.Done ? forgetOrRepair(volume) : begun;
     }

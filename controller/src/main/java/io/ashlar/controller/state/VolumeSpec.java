@@ -249,6 +249,10 @@ public record VolumeSpec(
 
   /** The feature level that the keys of its settings need. */
   int settingsLevel() {
+    if (settings.containsKey(VolumeParameter.BYTES_PER_INODE.key())
+        || settings.containsKey(VolumeParameter.BACKUP_EXEMPT.key())) {
+      return Feature.INODE_AND_BACKUP_PARAMETERS.level();
+    }
     boolean expands =
         settings.keySet().stream().anyMatch(it -> it.startsWith(VolumeParameter.AUTO_EXPAND.key()));
     return expands || settings.containsKey(VolumeParameter.LOCKED.key())
@@ -284,6 +288,10 @@ public record VolumeSpec(
       warnings.add(
           "Parameter auto-expand has no effect. It applies only to Kubernetes claims with a file"
               + " system.");
+    }
+    if (settings.containsKey(VolumeParameter.BYTES_PER_INODE.key())
+        && uses.stream().allMatch(it -> it.block() || it.fsType().equals("xfs"))) {
+      warnings.add("Parameter bytes-per-inode has no effect. It applies only to ext4.");
     }
     return warnings;
   }

@@ -12,6 +12,7 @@ import io.ashlar.controller.internal.ports.FileSystemUse;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUsage;
+import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -35,6 +36,10 @@ public final class NodeStats {
 
   private final NodeChannels channels;
   private final OnDemand<NodeId, NodeStatsReply> samples = new OnDemand<>(this::query);
+
+  private record Mounted(NodeId node, VolumeId volume) {}
+
+  private final OnDemand<Mounted, FileSystemUse> mounted = new OnDemand<>(this::measure);
 
   public NodeStats(NodeChannels channels) {
     this.channels = channels;
@@ -81,6 +86,27 @@ public final class NodeStats {
 
   /** Measured now, unlike the other figures. Omits the volumes that the node cannot measure. */
   public Map<VolumeId, FileSystemUse> fileSystems(NodeId node, List<VolumeId> volumes) {
+    return fileSystems(node, volumes, MEASURE_TIMEOUT);
+  }
+
+  /** Empty unless the volume has a writable file system mounted on a node that responds. */
+  @Internal
+  public Optional<FileSystemUse> fileSystemOf(VolumeRecord volume) {
+    if (volume.membership().attachment().isEmpty()
+        || volume.spec().uses().stream().allMatch(VolumeUse::block)) {
+      return Optional.empty();
+    }
+    Mounted at = new Mounted(volume.membership().attachment().get().node(), volume.id());
+    return Optional.ofNullable(mounted.get(List.of(at)).get(at));
+  }
+
+  private Optional<FileSystemUse> measure(Mounted at) {
+    return Optional.ofNullable(
+        fileSystems(at.node(), List.of(at.volume()), OnDemand.TIMEOUT).get(at.volume()));
+  }
+
+  private Map<VolumeId, FileSystemUse> fileSystems(
+      NodeId node, List<VolumeId> volumes, Duration timeout) {
     MeasureRequest request =
         MeasureRequest.newBuilder()
             .addAllVolumeIds(volumes.stream().map(VolumeId::value).toList())
@@ -93,7 +119,7 @@ public final class NodeStats {
               .map(
                   channel ->
                       FileSystemStatsGrpc.newBlockingStub(channel)
-                          .withDeadlineAfter(MEASURE_TIMEOUT)
+                          .withDeadlineAfter(timeout)
                           .measure(request)
                           .getFileSystemsMap())
               .orElse(Map.of());

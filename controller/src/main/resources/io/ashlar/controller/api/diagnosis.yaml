@@ -18,8 +18,9 @@ components:
       required: [bottleneck, summary, measurement]
       properties:
         bottleneck: {enum: [limit, link, disk, neighbour, background, blocked, none, idle, unknown]}
-        summary: {type: string, description: "One sentence."}
+        summary: {type: string, description: "A sentence or two."}
         measurement: {$ref: "#/components/schemas/Measurement"}
+        fileSystemUse: {$ref: "#/components/schemas/FileSystemUse", description: "While its file system is mounted writable."}
     Measurement:
       type: object
       additionalProperties: false

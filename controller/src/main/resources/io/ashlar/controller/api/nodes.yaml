@@ -158,6 +158,7 @@ components:
         name: {type: string, description: "The disk class."}
         totalBytes: {type: integer}
         freeBytes: {type: integer}
+        reservedBytes: {type: integer, description: "Held back for the index of future writes. The rest of what is not free is data."}
         failed: {type: boolean}
     Disk:
       type: object
@@ -170,8 +171,10 @@ components:
         state: {enum: [in-use, draining, drained, failed, left-out, stalled]}
         totalBytes: {type: integer}
         freeBytes: {type: integer}
+        reservedBytes: {type: integer, description: "Held back for the index of future writes. The rest of what is not free is data."}
         shards: {type: integer}
         detail: {type: string, description: "Why it failed, is left out or does not drain; a delay, and its SMART data."}
         health: {enum: [healthy, failing, unknown], description: "From its SMART data."}
+        notes: {type: array, items: {type: string}, description: "Only for a disk that was just added: its usable share, and warnings."}
         wearPercent: {type: integer, description: "Of its rated endurance, if it reports that."}
         diskClass: {type: string, description: "Empty if the id is."}

@@ -63,7 +63,7 @@ paths:
       - {name: name, in: path, required: true, schema: {type: string}}
     post:
       operationId: retrySchedule
-      summary: Repeats the last run if it had a problem, for the snapshots and backups that it missed.
+      summary: Repeats the last run if it had a problem, for the snapshots and backups that it missed, and the failed drills.
       responses:
         "200":
           description: Success.

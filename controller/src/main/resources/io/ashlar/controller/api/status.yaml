@@ -69,6 +69,7 @@ components:
       properties:
         totalBytes: {type: integer, description: "Of working pools on reachable nodes."}
         freeBytes: {type: integer}
+        reservedBytes: {type: integer, description: "Held back for the index of future writes. The rest of what is not free is data."}
         provisionedBytes: {type: integer, description: "Sum of the sizes of all replicas."}
         classes: {type: array, items: {$ref: "#/components/schemas/ClassCapacity"}, description: "The same for each disk class."}
     ClassCapacity:

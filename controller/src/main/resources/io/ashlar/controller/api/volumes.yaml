@@ -89,6 +89,15 @@ components:
   schemas:
     VolumeState:
       enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, CorruptBlocks, Unverified, Stalled, Healthy]
+    FileSystemUse:
+      type: object
+      additionalProperties: false
+      required: [usedBytes, availableBytes, usedInodes, freeInodes]
+      properties:
+        usedBytes: {type: integer}
+        availableBytes: {type: integer, description: To an unprivileged user.}
+        usedInodes: {type: integer}
+        freeInodes: {type: integer}
     NewVolume:
       type: object
       additionalProperties: false
@@ -155,12 +164,13 @@ components:
         labels: {$ref: "#/components/schemas/Parameters", description: Those of its claim that were heeded.}
         encrypted: {type: boolean}
         settings: {$ref: "#/components/schemas/Parameters", description: Current non-default values of all other parameters.}
-        warnings: {type: array, items: {type: string}, description: One message for each setting that has no effect.}
+        warnings: {type: array, items: {type: string}, description: "Settings that have no effect, a full file system, and the like."}
         node: {type: string, description: Where it is attached; missing if nowhere.}
         rollbackTo: {type: string, description: Id of the snapshot that an unfinished rollback returns it to.}
         rollbackState: {type: string, description: "running, or pending if it needs a mount or an operator."}
         rollbackWaitingFor: {type: string, description: Why the rollback makes no progress.}
         copies: {type: array, items: {$ref: "#/components/schemas/Copy"}}
+        fileSystemUse: {$ref: "#/components/schemas/FileSystemUse", description: "Only for a single volume, while its file system is mounted writable."}
         copiesToWrite: {type: integer, description: "In-sync copies that writes need."}
         faults: {type: array, items: {$ref: "#/components/schemas/Fault"}}
         claim: {$ref: "#/components/schemas/Claim"}

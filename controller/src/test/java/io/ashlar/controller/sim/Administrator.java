@@ -288,6 +288,7 @@ final class Administrator {
     Truth truth = world.truth(volume);
     Violation.require(
         !truth.wanted
+            || site.find(volume).filter(RestoreChanges::hasFailed).isPresent()
             || truth.writes == 0
             || truth
                 .good()

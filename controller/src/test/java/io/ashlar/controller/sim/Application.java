@@ -203,7 +203,7 @@ final class Application {
           case RESTORE, STANDBY ->
               () -> site.restores().create(fresh, backup, verb == Verb.STANDBY, "");
           case IMPORT -> () -> new Images(site.backups()).begin(fresh, name, "");
-          case DRILL -> () -> new Schedules(site.backups()).put(PREFIX, drills(id));
+          case DRILL -> () -> new Schedules(site.backups()).put(PREFIX, drills(id, "@every 5m"));
           case DEMOTE ->
               () -> {
                 stopPod(volume.id());
@@ -294,9 +294,9 @@ final class Application {
     site.services().rollbacks().rollBack(volume.value(), to, OptionalLong.empty());
   }
 
-  private static ScheduleSpec drills(String volume) {
+  static ScheduleSpec drills(String volume, String cron) {
     return new ScheduleSpec(
-        "@every 5m",
+        cron,
         "",
         ModelSite.TARGET,
         "",

@@ -1,5 +1,19 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.model.FeatureLevel;
+import io.ashlar.controller.internal.status.MetadataStatus;
+import java.util.Optional;
+import java.util.Map;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.telemetry.NodeStats;
+import io.ashlar.controller.internal.volume.VolumeLookup;
+import io.ashlar.controller.internal.status.StatusService;
+import io.ashlar.controller.internal.status.ChecklistService;
+import io.ashlar.controller.internal.status.Checklist;
+import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.state.backup.ScheduleSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.backup.Backups;
@@ -131,5 +145,75 @@ final class BackupRemediesTest {
     site.call(() -> new Schedules(site.backups()).retry("monthly"));
     timeline.run(Duration.ofDays(3));
     assertThat(ModelSite.snapshots(site.record(volume))).hasSize(1);
+  }
+
+  @Test
+  void aFailedDrillIsRepeatedWithoutWaitingForTheNextBackup() {
+    ScheduleSpec daily = Application.drills(volume.value(), "@daily");
+    site.call(() -> new Schedules(site.backups()).put("drilled", daily));
+    timeline.run(site.untilMidnight().minusSeconds(5));
+    site.await("a backup", () -> backups().list().stream().anyMatch(BackupRecord::good));
+    site.movers.targetDown = true;
+    site.movers.targetRefuses = true;
+    site.await("a failed drill", () -> site.client().findingCodes().contains("DrillFailed"));
+    site.movers.targetDown = false;
+    String failed = backups().list().getFirst().id();
+
+    administrator.repair();
+
+    assertThat(site.world.counters).containsKey("advice_SCHEDULE_RETRY");
+    assertThat(site.movers.proven).contains(failed);
+  }
+
+  @Test
+  void aRestoreThatCannotFinishIsGivenUp() {
+    BackupRecord backup = site.backUp(volume);
+    target.damaged.add(backup.id());
+    VolumeRequest request = VolumeRequest.of("copy", SizeRange.ANY, SimClient.USE, Map.of());
+    VolumeId copy = site.get(() -> site.restores().create(request, backup, false, "")).id();
+    site.await("a failed restore", () -> site.client().findingCodes().contains("RestoreFailed"));
+
+    administrator.repair();
+
+    assertThat(site.world.counters).containsKey("advice_VOLUME_DELETE");
+    assertThat(site.find(copy)).isEmpty();
+  }
+
+  private Checklist checklist() {
+    Cluster cluster = site.world.controllers.any().cluster();
+    VolumeLookup lookup = new VolumeLookup(cluster, site.services().records(), Optional.empty());
+    StatusService status =
+        new StatusService(
+            cluster,
+            () -> new MetadataStatus(FeatureLevel.SUPPORTED, List.of(), 0),
+            new NodeStats(_ -> Optional.empty()),
+            () -> lookup,
+            Optional.of(site.backups()),
+            List::of,
+            List::of);
+    return new ChecklistService(
+            cluster, status, lookup, site.services().ports().trash(), Optional.of(site.backups()))
+        .check();
+  }
+
+  private Checklist.Item backupsCheck() {
+    return site.get(() -> checklist()).items().getFirst();
+  }
+
+  @Test
+  void theChecklistCountsNoBackupInAnUnavailableTargetAndSparesAnExemptVolume() {
+    assertThat(backupsCheck().remedy()).contains("backup-exempt");
+    var _ = site.backUp(volume);
+    assertThat(backupsCheck().result()).isEqualTo("passed");
+
+    site.movers.listingFails = true;
+    site.call(() -> new Targets(site.backups()).sync(ModelSite.TARGET));
+    site.await("an outage", () -> site.client().findingCodes().contains("BackupTargetUnavailable"));
+    assertThat(backupsCheck().result()).isEqualTo("failed");
+    assertThat(backupsCheck().message()).contains(ModelSite.TARGET);
+
+    site.call(() -> site.client().set(volume, Map.of("ashlar.io/backup-exempt", "true")));
+    timeline.run(Duration.ofSeconds(5));
+    assertThat(backupsCheck().message()).endsWith("except 1 with backup-exempt.");
   }
 }

@@ -3,7 +3,10 @@ package io.ashlar.controller.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.internal.RecoveredSnapshots;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -110,5 +113,31 @@ final class CloneFamilyTest {
     assertThatThrownBy(() -> LinkedClones.cloneOf(site, image))
         .hasMessageContainingAll("source", "node1", "cordoned")
         .hasMessageNotContaining("node3");
+  }
+
+  @Test
+  void aDeletedImageDropsTheReplicaThatNoCloneNeedsInsteadOfBlockingADrain() {
+    site.world.addNode("zone2", ModelSite.POOL_BYTES);
+    settle();
+    setReplicas(image, 2);
+    settle();
+    VolumeId clone = LinkedClones.cloneOf(site, image).id();
+    settle();
+    site.delete(image);
+    settle();
+    assertThat(site.record(image).replicas()).hasSize(3);
+    NodeId third =
+        site.record(image).replicas().stream()
+            .map(Member::node)
+            .filter(it -> site.record(clone).membership().memberOn(it).isEmpty())
+            .findFirst()
+            .orElseThrow();
+
+    site.call(() -> site.services().nodes().schedule(third, Scheduling.DRAINING));
+    timeline.run(Duration.ofMinutes(5));
+
+    assertThat(site.get(() -> site.client().findingCodes())).doesNotContain("DrainBlocked");
+    assertThat(site.record(image).membership().memberOn(third)).isEmpty();
+    assertShared(List.of(clone), 2);
   }
 }

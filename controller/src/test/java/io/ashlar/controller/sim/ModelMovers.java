@@ -1,5 +1,6 @@
 package io.ashlar.controller.sim;
 
+import io.grpc.Status;
 import com.google.protobuf.Message;
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.DecideReply;
@@ -49,6 +50,7 @@ final class ModelMovers implements NodeChannels {
   final Set<String> proven = new HashSet<>();
 
   boolean targetDown;
+  boolean listingFails;
 
   /** While it is down, its errors look permanent, as with revoked credentials. */
   boolean targetRefuses;
@@ -116,6 +118,8 @@ final class ModelMovers implements NodeChannels {
                   .setDecision(
                       target.decisions.computeIfAbsent(bid.getSubject(), _ -> bid.getProposal()))
                   .build());
+      case ListManifestsRequest _ when listingFails ->
+          throw Status.FAILED_PRECONDITION.withDescription("access denied").asRuntimeException();
       case ListManifestsRequest _ ->
           target.manifests.values().stream()
               .filter(_ -> !unmounted)

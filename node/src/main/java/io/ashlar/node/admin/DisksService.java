@@ -29,6 +29,7 @@ public final class DisksService extends DisksGrpc.DisksImplBase {
 
   private final DiskRouter disks;
   private final UnaryOperator<Disk> health;
+  private final UnaryOperator<Disk> notes;
 
   public DisksService(DiskChanges disks) {
     this(DiskClasses.only(disks));
@@ -42,6 +43,14 @@ public final class DisksService extends DisksGrpc.DisksImplBase {
    * @param health adds to each listed disk
    */
   public DisksService(DiskClasses classes, UnaryOperator<Disk> health) {
+    this(classes, health, UnaryOperator.identity());
+  }
+
+  /**
+   * @param notes adds to a disk that was just added
+   */
+  public DisksService(DiskClasses classes, UnaryOperator<Disk> health, UnaryOperator<Disk> notes) {
+    this.notes = notes;
     this.health = health;
     this.disks = new DiskRouter(classes);
   }
@@ -60,14 +69,15 @@ public final class DisksService extends DisksGrpc.DisksImplBase {
     answer(
         observer,
         () ->
-            disk(
-                disks.add(
-                    path(request.getPath()),
-                    request.getFileBytes(),
-                    request.getErase(),
-                    Optional.of(request.getPool())
-                        .filter(it -> !it.isEmpty())
-                        .map(DiskClass::parse))));
+            notes.apply(
+                disk(
+                    disks.add(
+                        path(request.getPath()),
+                        request.getFileBytes(),
+                        request.getErase(),
+                        Optional.of(request.getPool())
+                            .filter(it -> !it.isEmpty())
+                            .map(DiskClass::parse)))));
   }
 
   @Override

@@ -395,13 +395,24 @@ public final class ControllerClient implements AutoCloseable {
         return question.apply(asked.volumesBlocking());
       } catch (StatusRuntimeException failed) {
         if (!isSilence(failed.getStatus()) || System.nanoTime() > endNanos) {
-          throw failed;
+          throw explained(failed);
         }
         asked.suspect();
         pause(failed);
         asked = otherThan(asked);
       }
     }
+  }
+
+  /** A transport error has a cause, and would otherwise read "io exception" in a pod's events. */
+  static StatusRuntimeException explained(StatusRuntimeException failed) {
+    Status status = failed.getStatus();
+    if (!isSilence(status) || status.getCause() == null) {
+      return failed;
+    }
+    return status
+        .withDescription("no Ashlar controller responds: " + status.getCause().getMessage())
+        .asRuntimeException();
   }
 
   private static void pause(StatusRuntimeException failed) {
@@ -414,7 +425,8 @@ public final class ControllerClient implements AutoCloseable {
   }
 
   /** Whether nobody answered, rather than somebody refused. */
-  static boolean isSilence(Status status) {
+  @Internal
+  public static boolean isSilence(Status status) {
     return status.getCode() == Status.Code.UNAVAILABLE
         || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
   }

@@ -31,6 +31,10 @@ abstract class DiskVerb implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  final CommandSpec spec() {
+    return spec;
+  }
+
   /** Asks the daemon, and prints. */
   abstract void run(DisksBlockingStub node, PrintWriter out) throws InterruptedException;
 
@@ -134,6 +138,7 @@ abstract class DiskVerb implements Callable<Integer> {
                   .setPool(diskClass)
                   .build());
       out.println("disk " + disk.getDiskId() + " is in use");
+      disk.getNotesList().forEach(spec().commandLine().getErr()::println);
     }
   }
 

@@ -36,8 +36,8 @@ final class Formatter {
   void prepare(VolumeId volume, VolumeView view, AttachedVolume attached, VolumeUse use)
       throws IOException {
     switch (view.getFormat()) {
-      case NEVER_FORMATTED -> format(volume, attached, use);
-      case FORMATTING -> formatAgain(volume, attached, use);
+      case NEVER_FORMATTED -> format(volume, view, attached, use);
+      case FORMATTING -> formatAgain(volume, view, attached, use);
       case FORMATTED -> verify(volume, attached, use);
       case UNRECOGNIZED ->
           throw new RefusedException(
@@ -55,10 +55,11 @@ final class Formatter {
     }
   }
 
-  private void format(VolumeId volume, AttachedVolume attached, VolumeUse use) throws IOException {
+  private void format(VolumeId volume, VolumeView view, AttachedVolume attached, VolumeUse use)
+      throws IOException {
     requireWritable(volume, use);
     requireBlank(volume, attached);
-    make(volume, attached, use.kind());
+    make(volume, view, attached, use.kind());
   }
 
   private void requireBlank(VolumeId volume, AttachedVolume attached) throws IOException {
@@ -85,12 +86,12 @@ final class Formatter {
   }
 
   /** An earlier mkfs did not come to its end; nothing was mounted since it began. */
-  private void formatAgain(VolumeId volume, AttachedVolume attached, VolumeUse use)
+  private void formatAgain(VolumeId volume, VolumeView view, AttachedVolume attached, VolumeUse use)
       throws IOException {
     requireWritable(volume, use);
     log.info("unfinished file system wiped volume={}", volume);
     fileSystems.wipe(attached.devicePath());
-    make(volume, attached, use.kind());
+    make(volume, view, attached, use.kind());
   }
 
   private static void requireWritable(VolumeId volume, VolumeUse use) {
@@ -100,7 +101,7 @@ final class Formatter {
     }
   }
 
-  private void make(VolumeId volume, AttachedVolume attached, FileSystemKind kind)
+  private void make(VolumeId volume, VolumeView view, AttachedVolume attached, FileSystemKind kind)
       throws IOException {
     if (attached.sizeBytes() < kind.minimumBytes()) {
       throw new RefusedException(
@@ -112,7 +113,7 @@ final class Formatter {
           kind.minimumBytes());
     }
     attacher.recordFormat(volume, kind.type(), FormatState.FORMATTING, attached.generation());
-    fileSystems.make(kind, attached.devicePath());
+    fileSystems.make(kind, attached.devicePath(), view.getBytesPerInode());
     fileSystems.flush(attached.devicePath());
     attacher.recordFormat(volume, kind.type(), FormatState.FORMATTED, attached.generation());
     log.info("formatted volume={} fsType={}", volume, kind.type());

@@ -17,6 +17,7 @@ import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.PathState;
 import io.ashlar.node.mount.Usage;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,6 @@ final class Measuring {
 
   NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) throws IOException {
     VolumeId volume = Requests.existing(request.getVolumeId());
-    long sizeBytes = attacher.view(volume).getSizeBytes();
     Path path = Path.of(request.getVolumePath());
     NodeGetVolumeStatsResponse.Builder response = NodeGetVolumeStatsResponse.newBuilder();
     Optional<MountFault> fault = faultAt(volume, path);
@@ -55,7 +55,7 @@ final class Measuring {
       // A kubelet that does not read conditions rejects a response without usage.
       return response
           .setVolumeCondition(NodeVolumeHealth.condition(fault.get()))
-          .addUsage(usage(VolumeUsage.Unit.BYTES).setTotal(sizeBytes))
+          .addUsage(usage(VolumeUsage.Unit.BYTES).setTotal(sizeOfFaulty(volume)))
           .build();
     }
     MountEntry entry = mountAt(volume, path);
@@ -66,6 +66,19 @@ final class Measuring {
     }
     addUsage(response, Usage.of(STAT_LIMIT, path));
     return response.build();
+  }
+
+  /** The volume may have no device any more. Then its size is 0 while no controller responds. */
+  private long sizeOfFaulty(VolumeId volume) {
+    Optional<AttachedVolume> attached = attacher.find(volume);
+    if (attached.isPresent()) {
+      return attached.get().sizeBytes();
+    }
+    try {
+      return attacher.view(volume).getSizeBytes();
+    } catch (StatusRuntimeException unknown) {
+      return 0;
+    }
   }
 
   static void addUsage(NodeGetVolumeStatsResponse.Builder response, Usage usage) {

@@ -1,19 +1,23 @@
 package io.ashlar.node.csi;
 
+import io.grpc.Status;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.csi.v1.NodePublishVolumeRequest;
 import io.ashlar.csi.v1.NodeUnpublishVolumeRequest;
 import io.ashlar.keys.KeyException;
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.attach.DeviceState;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.csi.RefusedException.Kind;
+import io.ashlar.node.mount.DeviceUsers;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
 import io.ashlar.node.mount.PathState;
 import io.ashlar.sys.DeviceNodes;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,8 +67,13 @@ final class Publishing {
 
   void publish(NodePublishVolumeRequest request) throws IOException {
     VolumeId volume = Requests.existing(request.getVolumeId());
-    VolumeView view = attacher.view(volume);
-    VolumeUse use = Requests.use(request.getVolumeCapability(), defaultKind).of(view);
+    VolumeUse wanted = Requests.use(request.getVolumeCapability(), defaultKind);
+    Optional<VolumeView> view = viewUnlessSelfSufficient(volume, wanted, request);
+    VolumeUse use =
+        wanted.on(
+            view.isPresent()
+                ? view.get().getReadOnly()
+                : DeviceUsers.isReadOnly(mounts.number(volume).orElseThrow()));
     Path target = Path.of(request.getTargetPath());
     Path source = workingSource(volume, view, use, request);
     boolean readOnly = request.getReadonly() || use.readerOnly();
@@ -90,6 +99,38 @@ final class Publishing {
   }
 
   /**
+   * Empty if no controller responds, and the staged volume works as it is. A further pod then gets
+   * the access that the node's others have, which a fence ends for all of them.
+   */
+  private Optional<VolumeView> viewUnlessSelfSufficient(
+      VolumeId volume, VolumeUse use, NodePublishVolumeRequest request) throws IOException {
+    try {
+      return Optional.of(attacher.view(volume));
+    } catch (StatusRuntimeException failed) {
+      Status.Code code = failed.getStatus().getCode();
+      if ((code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED)
+          && needsNoRepair(volume, use, Path.of(request.getStagingTargetPath()))) {
+        return Optional.empty();
+      }
+      throw failed;
+    }
+  }
+
+  private boolean needsNoRepair(VolumeId volume, VolumeUse use, Path stagingPath)
+      throws IOException {
+    if (attacher.deviceState(volume) != DeviceState.SERVED || mounts.number(volume).isEmpty()) {
+      return false;
+    }
+    if (use.block()) {
+      return true;
+    }
+    Optional<MountEntry> staged = MountTable.read().at(stagingPath);
+    return staged.isPresent()
+        && mounts.isAlive(volume, staged.get())
+        && inspector.fault(volume, staged.get()).isEmpty();
+  }
+
+  /**
    * A bind inherits the flags of its source, so the target is never writable. A remount of the
    * target could be interrupted, and would not propagate to the kubelet's mount namespace.
    */
@@ -105,7 +146,7 @@ final class Publishing {
    * because the kubelet does not stage again while any pod on the node wants the volume.
    */
   private Path workingSource(
-      VolumeId volume, VolumeView view, VolumeUse use, NodePublishVolumeRequest request)
+      VolumeId volume, Optional<VolumeView> view, VolumeUse use, NodePublishVolumeRequest request)
       throws IOException {
     if (request.getStagingTargetPath().isEmpty()) {
       throw new RefusedException(Kind.WRONG_STATE, "staging_target_path is required");
@@ -114,12 +155,14 @@ final class Publishing {
     StageRecords.Stage stage = requireStaged(volume, use, path);
     records.staged(volume, stage); // a repair that fails halfway leaves no other trace of it
     try {
-      staging.repair(
-          volume,
-          view,
-          stage.readOnly() ? use.asReader() : use.asWriter(),
-          path,
-          request.getSecretsMap());
+      if (view.isPresent()) {
+        staging.repair(
+            volume,
+            view.get(),
+            stage.readOnly() ? use.asReader() : use.asWriter(),
+            path,
+            request.getSecretsMap());
+      }
     } catch (KeyException locked) {
       if (locked.kind() != KeyException.Kind.WRONG || request.getSecretsCount() > 0) {
         throw locked;

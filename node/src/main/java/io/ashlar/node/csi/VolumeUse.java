@@ -23,7 +23,11 @@ record VolumeUse(
   }
 
   VolumeUse of(VolumeView view) {
-    return new VolumeUse(block, kind, flags, mode, view.getReadOnly());
+    return on(view.getReadOnly());
+  }
+
+  VolumeUse on(boolean deviceIsReadOnly) {
+    return new VolumeUse(block, kind, flags, mode, deviceIsReadOnly);
   }
 
   VolumeUse asReader() {

@@ -52,6 +52,9 @@ public final class NodeMetrics {
   /** Observations, one a second: scrapes still tell how it ended. */
   private static final int VOLUME_FORGOTTEN_AFTER = 600;
 
+  /** More than one, because the coordinator is observed on another loop. */
+  private static final int STATE_FORGOTTEN_AFTER = 3;
+
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final Map<String, DiskMeters> disks = new ConcurrentHashMap<>();
@@ -75,12 +78,16 @@ public final class NodeMetrics {
     private final AtomicLong fences = new AtomicLong();
     private final AtomicLong removals = new AtomicLong();
     private final List<Meter> meters = new ArrayList<>();
+    private final Tags tags;
+
+    /** The gauges of the coordinator's state, which is untrue once it has closed. */
+    private final List<Meter> state = new ArrayList<>();
 
     /** Observations since it had a coordinator here. */
     private final AtomicInteger unused = new AtomicInteger();
 
     VolumeMeters(VolumeId volume) {
-      Tags tags = Tags.of("volume", volume.value());
+      tags = Tags.of("volume", volume.value());
       for (BlockRequest.Kind kind : BlockRequest.Kind.values()) {
         Tags withKind = tags.and("kind", kind.name().toLowerCase(Locale.ROOT));
         latency.put(
@@ -101,32 +108,6 @@ public final class NodeMetrics {
       meters.addAll(bytes.values());
       meters.add(errors);
       meters.add(
-          gauge("ashlar_volume_in_sync_copies", "Size of the in-sync set.", tags, inSync::get));
-      meters.add(
-          gauge(
-              "ashlar_volume_resync_done_bytes",
-              "Bytes that the current resync has copied.",
-              tags,
-              resyncDone::get));
-      meters.add(
-          gauge(
-              "ashlar_volume_resync_left_bytes",
-              "Bytes that the current resync has left to copy.",
-              tags,
-              resyncLeft::get));
-      meters.add(
-          gauge(
-              "ashlar_volume_resync_bytes_per_second",
-              "Recent rate of the current resync.",
-              tags,
-              resyncRate::get));
-      meters.add(
-          gauge(
-              "ashlar_volume_resync_left_seconds",
-              "Expected time until the current resync ends; 0 if unknown.",
-              tags,
-              resyncSeconds::get));
-      meters.add(
           gauge("ashlar_volume_fences", "Times a coordinator here was fenced.", tags, fences::get));
       meters.add(
           gauge(
@@ -136,8 +117,45 @@ public final class NodeMetrics {
               removals::get));
     }
 
-    private boolean isForgotten() {
-      boolean forgotten = unused.incrementAndGet() > VOLUME_FORGOTTEN_AFTER;
+    synchronized void hasCoordinator() {
+      unused.set(0);
+      if (!state.isEmpty()) {
+        return;
+      }
+      state.add(
+          gauge("ashlar_volume_in_sync_copies", "Size of the in-sync set.", tags, inSync::get));
+      state.add(
+          gauge(
+              "ashlar_volume_resync_done_bytes",
+              "Bytes that the current resync has copied.",
+              tags,
+              resyncDone::get));
+      state.add(
+          gauge(
+              "ashlar_volume_resync_left_bytes",
+              "Bytes that the current resync has left to copy.",
+              tags,
+              resyncLeft::get));
+      state.add(
+          gauge(
+              "ashlar_volume_resync_bytes_per_second",
+              "Recent rate of the current resync.",
+              tags,
+              resyncRate::get));
+      state.add(
+          gauge(
+              "ashlar_volume_resync_left_seconds",
+              "Expected time until the current resync ends; 0 if unknown.",
+              tags,
+              resyncSeconds::get));
+    }
+
+    private synchronized boolean isForgotten() {
+      if (unused.incrementAndGet() > STATE_FORGOTTEN_AFTER) {
+        state.forEach(registry::remove);
+        state.clear();
+      }
+      boolean forgotten = unused.get() > VOLUME_FORGOTTEN_AFTER;
       if (forgotten) {
         meters.forEach(registry::remove);
       }
@@ -236,7 +254,6 @@ public final class NodeMetrics {
   /** Copies what can be seen of a coordinator; called on the loop. */
   public void observe(VolumeId volume, VolumeCoordinator coordinator) {
     VolumeMeters meters = volume(volume);
-    meters.unused.set(0);
     meters.inSync.set(
         coordinator
             .machine()
@@ -250,6 +267,7 @@ public final class NodeMetrics {
     meters.resyncLeft.set(resync.map(it -> it.leftBytes()).orElse(0L));
     meters.resyncRate.set(resync.map(it -> it.bytesPerSecond()).orElse(0L));
     meters.resyncSeconds.set(resync.map(it -> it.secondsLeft()).orElse(0L));
+    meters.hasCoordinator();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ashlar.node.mount;
 
+import io.ashlar.model.internal.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,9 +57,17 @@ public final class FileSystems {
 
   /** Writes a new file system. Whoever calls has proof that nothing is lost. */
   public void make(FileSystemKind kind, Path device) throws IOException {
+    make(kind, device, 0);
+  }
+
+  /**
+   * @param bytesPerInode for ext4; 0 for the default
+   */
+  @Internal
+  public void make(FileSystemKind kind, Path device, int bytesPerInode) throws IOException {
     requireExclusive(
         switch (kind) {
-          case EXT4 -> MkfsCommands.ext4(device);
+          case EXT4 -> MkfsCommands.ext4(device, bytesPerInode);
           case XFS ->
               MkfsCommands.xfs(device, ChildProcess.run(QUICK, List.of("mkfs.xfs")).errors());
         });

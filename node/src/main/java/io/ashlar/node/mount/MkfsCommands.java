@@ -34,18 +34,27 @@ final class MkfsCommands {
 
   private MkfsCommands() {}
 
-  static List<String> ext4(Path device) {
-    return List.of(
-        "mkfs.ext4",
-        "-Fq",
-        "-m0",
-        "-b4096",
-        "-I256",
-        "-O",
-        EXT4_FEATURES,
-        "-E",
-        "nodiscard,lazy_itable_init=1,lazy_journal_init=1",
-        device.toString());
+  /**
+   * @param bytesPerInode 0 for the default of mke2fs.conf
+   */
+  static List<String> ext4(Path device, int bytesPerInode) {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "mkfs.ext4",
+                "-Fq",
+                "-m0",
+                "-b4096",
+                "-I256",
+                "-O",
+                EXT4_FEATURES,
+                "-E",
+                "nodiscard,lazy_itable_init=1,lazy_journal_init=1"));
+    if (bytesPerInode > 0) {
+      command.add("-i" + bytesPerInode);
+    }
+    command.add(device.toString());
+    return command;
   }
 
   /**

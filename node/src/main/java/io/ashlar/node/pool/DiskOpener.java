@@ -85,12 +85,22 @@ final class DiskOpener {
    * @return empty if the check declines it
    */
   Optional<Ready> open(Path path, int disks, Check check) throws IOException {
+    return open(path, disks, false, check);
+  }
+
+  /**
+   * @param erases whether the check erases the disk, so that it may hold anything
+   */
+  Optional<Ready> open(Path path, int disks, boolean erases, Check check) throws IOException {
     AlignedPool buffers =
         new AlignedPool(Math.max(BUFFER_BYTES_PER_CLASS / disks, BUFFER_BYTES_PER_CLASS_MIN));
     DeferredTimers timers = new DeferredTimers(loop);
     DiskIdentity ours = owner.disk(random);
     int segmentBytes = StoreFormat.SEGMENT_BYTES_DEFAULT;
     try (DataDisk disk = DataDisk.claim(path, segmentBytes, buffers, loop, loop)) {
+      if (!erases && !hasLabel(disk)) {
+        Signatures.requireNone(path);
+      }
       if (!check.at(disk, ours)) {
         return Optional.empty();
       }
@@ -98,6 +108,14 @@ final class DiskOpener {
       LogStore store = disk.open(ours, settings.optionsPerDisk(disks), memory, timers);
       disk.growOnline(store, settings.fileBytesMin(path), timers);
       return Optional.of(new Ready(new NodeDisk(path, store, store.durableLsn()), timers));
+    }
+  }
+
+  private static boolean hasLabel(DataDisk disk) throws IOException {
+    try {
+      return disk.found().isPresent();
+    } catch (DiskRefusedException foreignOrDamaged) {
+      return false;
     }
   }
 }

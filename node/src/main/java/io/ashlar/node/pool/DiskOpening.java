@@ -269,7 +269,10 @@ public final class DiskOpening {
   private void look(Path device) throws IOException {
     String pool = owner.classOf(Sighting.at(device)).orElse(owner.pool());
     DiskIdentity wanted = new Owner(owner.cluster(), owner.node(), pool).disk(random);
-    DataDisk.look(device, wanted, StoreFormat.SEGMENT_BYTES_DEFAULT, payloads, loop, loop);
+    Signatures.look(
+        device,
+        () ->
+            DataDisk.look(device, wanted, StoreFormat.SEGMENT_BYTES_DEFAULT, payloads, loop, loop));
   }
 
   /**

@@ -48,8 +48,13 @@ final class NewDiskOpener {
         .open(
             path,
             disks,
+            wanted.erase(),
             (disk, ours) -> {
               opener.requireMemory(path, disk.sizeBytes());
+              // formatAnew refuses a disk that is too small, which must stay as it is.
+              if (wanted.erase() && disk.sizeBytes() >= DiskSettings.FILE_BYTES_MIN) {
+                Signatures.erase(path);
+              }
               if (wanted.erase() || wasRemoved(disk.found(), ours, orders)) {
                 disk.formatAnew(ours);
               }

@@ -9,6 +9,7 @@ import io.ashlar.control.v1.ShareView;
 import io.ashlar.guard.RareLog;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.gateway.GatewayFiles;
 import io.ashlar.node.gateway.LoopbackAddresses;
 import io.ashlar.node.mount.MountTable;
@@ -76,7 +77,7 @@ public final class NodeShares implements AutoCloseable {
 
   /** Blocks until the gateway listens for the volume. */
   public Endpoint endpoint(VolumeId volume) throws IOException {
-    PlanFile plan = update(controller.apply(volume)).plan();
+    PlanFile plan = currentPlan(volume);
     ShareClient client =
         plan.client()
             .orElseThrow(
@@ -147,6 +148,19 @@ public final class NodeShares implements AutoCloseable {
     Tracked share = tracked.get(volume);
     share.plan().update(view);
     return share;
+  }
+
+  /** The last one while no controller responds, so that a further pod can use a staged volume. */
+  private PlanFile currentPlan(VolumeId volume) throws IOException {
+    try {
+      return update(controller.apply(volume)).plan();
+    } catch (StatusRuntimeException failed) {
+      Tracked known = tracked.get(volume);
+      if (known == null || !ControllerClient.isSilence(failed.getStatus())) {
+        throw failed;
+      }
+      return known.plan();
+    }
   }
 
   private void track(VolumeId volume, PlanFile plan) throws IOException {

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Volumes that are plain loop devices on files, with a record in memory. */
 public final class LoopFileAttacher implements VolumeAttacher {
+  volatile boolean controllerIsDown;
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   public final Map<String, VolumeView> records = new ConcurrentHashMap<>();
@@ -66,6 +67,9 @@ public final class LoopFileAttacher implements VolumeAttacher {
 
   @Override
   public VolumeView view(VolumeId volume) {
+    if (controllerIsDown) {
+      throw Status.UNAVAILABLE.withDescription("no controller").asRuntimeException();
+    }
     VolumeView view = records.get(volume.value());
     if (view == null) {
       throw Status.NOT_FOUND.withDescription("no volume " + volume).asRuntimeException();
@@ -75,6 +79,7 @@ public final class LoopFileAttacher implements VolumeAttacher {
 
   @Override
   public AttachedVolume attach(VolumeId volume, Map<String, String> secrets) throws IOException {
+    var _ = view(volume); // the real one reads the record even for an attached volume
     AttachedVolume present = attached.get(volume.value());
     if (present != null) {
       return present;

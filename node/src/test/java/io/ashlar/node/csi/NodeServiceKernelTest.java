@@ -34,6 +34,7 @@ import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
+import io.ashlar.node.mount.Usage;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -137,6 +138,34 @@ final class NodeServiceKernelTest {
     assertThat(written.getUsedBytes() + written.getAvailableBytes()).isBetween(45 * MIB, 64 * MIB);
     assertThat(written.getUsedInodes()).isEqualTo(empty.getUsedInodes() + 1);
     assertThat(stats.measure(Set.of("vol-2")).getFileSystemsMap()).isEmpty();
+  }
+
+  @Test
+  void statisticsAndASecondPodNeedNoController() throws IOException {
+    VolumeCapability capability = mount("ext4", Mode.SINGLE_NODE_WRITER);
+    node.nodeStageVolume(stage(capability));
+    node.nodePublishVolume(publish(capability, target()));
+    Files.writeString(target().resolve("file"), "data");
+    attacher.controllerIsDown = true;
+
+    assertThat(node.nodeGetVolumeStats(stats(ID, target().toString())).getUsageList()).hasSize(2);
+    Path second = folder.resolve("second");
+    node.nodePublishVolume(publish(capability, second));
+    assertThat(second.resolve("file")).hasContent("data");
+    Files.writeString(second.resolve("other"), "writable");
+
+    unpublish(second);
+    unpublish(target());
+    new Mounter(LIMIT).unmount(staging());
+    refused(Status.Code.UNAVAILABLE, "", () -> node.nodePublishVolume(publish(capability, second)));
+  }
+
+  @Test
+  void theInodeRatioReachesMkfs() throws IOException {
+    attacher.records.computeIfPresent(
+        ID, (_, view) -> view.toBuilder().setBytesPerInode(1 << 16).build());
+    node.nodeStageVolume(stage(mount("ext4", Mode.SINGLE_NODE_WRITER)));
+    assertThat(Usage.of(LIMIT, staging()).inodes()).isEqualTo(1024);
   }
 
   @Test

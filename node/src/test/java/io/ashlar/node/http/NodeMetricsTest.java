@@ -1,9 +1,15 @@
 package io.ashlar.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
 
 import io.ashlar.model.VolumeId;
+import io.ashlar.protocol.CoordinatorMachine;
+import io.ashlar.runtime.VolumeCoordinator;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What a scrape tells of. */
@@ -21,5 +27,21 @@ final class NodeMetricsTest {
       metrics.observe(List.of());
     }
     assertThat(metrics.scrape()).doesNotContain("vol-1");
+  }
+
+  @Test
+  void theStateOfAVolumeEndsWithItsCoordinator() {
+    NodeMetrics metrics = new NodeMetrics();
+    for (int attachment = 0; attachment < 2; attachment++) {
+      metrics.volume(new VolumeId("vol-1")).hasCoordinator();
+      metrics.observe(List.of());
+      assertThat(metrics.scrape()).contains("in_sync_copies", "resync_left_bytes");
+      for (int second = 0; second < 3; second++) {
+        metrics.observe(List.of());
+      }
+      assertThat(metrics.scrape())
+          .doesNotContain("in_sync_copies", "ashlar_volume_resync")
+          .contains("ashlar_volume_errors");
+    }
   }
 }

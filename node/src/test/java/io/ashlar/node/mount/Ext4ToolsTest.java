@@ -32,7 +32,7 @@ final class Ext4ToolsTest {
 
   private void format(String size) throws IOException {
     sh("truncate -s " + size + " image");
-    ChildProcess.require(TIMEOUT, MkfsCommands.ext4(image()));
+    ChildProcess.require(TIMEOUT, MkfsCommands.ext4(image(), 0));
     sh("seq 700000 >data; debugfs -w -R 'write data data' image");
   }
 

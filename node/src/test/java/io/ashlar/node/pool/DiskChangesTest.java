@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.disk.FileDisk;
+import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.pool.DiskChanges.State;
 import io.ashlar.node.pool.DiskRefusal.Kind;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,39 @@ final class DiskChangesTest extends NodeDisksFixture {
       life.changes.add(foreign, 0, true);
       assertThat(life.used()).contains(foreign);
     }
+  }
+
+  @Test
+  void aRefusalNamesWhatTheDiskHoldsAndErasingLeavesNoSignature() throws Exception {
+    Path zfs = file("zfs");
+    try (RandomAccessFile disk = new RandomAccessFile(zfs.toFile(), "rw")) {
+      // Four labels of 256 KiB, whose second halves are uberblocks of 1 KiB.
+      long size = disk.length();
+      for (long label : List.of(0L, 256L << 10, size - (512 << 10), size - (256 << 10))) {
+        for (int slot = 128; slot < 256; slot++) {
+          disk.seek(label + (slot << 10));
+          disk.writeLong(Long.reverseBytes(0x00bab10cL));
+        }
+      }
+    }
+    Path swap = file("swap");
+    run("mkswap", swap.toString());
+    try (Life life = new Life(file("first"))) {
+      assertThatThrownBy(() -> life.changes.add(swap, 0, false))
+          .hasMessageContaining("foreign data (swap)")
+          .hasMessageNotContaining("rebuilt");
+      assertRefused(Kind.WRONG_STATE, "foreign data", () -> life.changes.add(zfs, 0, false));
+      life.changes.add(zfs, 0, true);
+    }
+    assertThat(run("wipefs", zfs.toString())).isEmpty();
+    try (RandomAccessFile disk = new RandomAccessFile(zfs.toFile(), "r")) {
+      disk.seek(disk.length() - (384 << 10));
+      assertThat(disk.readLong()).isZero();
+    }
+  }
+
+  private static String run(String... command) throws IOException {
+    return ChildProcess.require(Duration.ofMinutes(1), List.of(command)).output();
   }
 
   private static String firstBytes(Path file) throws IOException {

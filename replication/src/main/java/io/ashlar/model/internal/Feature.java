@@ -115,6 +115,8 @@ public enum Feature {
   LINK_REPORTS(5),
   /** A node's record lists its disks, and another node can adopt them. */
   DISK_ADOPTION(5),
+  /** The parameters bytes-per-inode and backup-exempt. */
+  INODE_AND_BACKUP_PARAMETERS(6),
   /** Heartbeat replies carry the disks that a Node's annotation declares. */
   DECLARED_DISKS(5),
   /** Records and heartbeats carry the flushed version, and the ceilings of evicted replicas. */

@@ -101,7 +101,8 @@ public final class SuperblockPair {
                   + " and last MiB or use \"ashlar disk add --erase\"");
       case DAMAGED ->
           throw new StoreOpenException(
-              "both superblocks are corrupt; the disk's replicas must be rebuilt from other nodes");
+              "both superblocks are corrupt; to continue without its data, replace it with a blank"
+                  + " disk, and volumes with replicas on other nodes are rebuilt");
       case FORMATTED -> pair.checkGeometry();
     }
     return pair;

@@ -3,6 +3,8 @@ package io.ashlar.store.segment;
 import static io.ashlar.model.Invariants.check;
 import static io.ashlar.store.segment.Segments.UNITS_PER_PAGE;
 
+import io.ashlar.model.internal.IndexReserve;
+
 /**
  * Admission control for thin provisioning: counts live, queued and reserved space in units of 16
  * bytes.
@@ -18,7 +20,7 @@ public final class SpaceBudget {
   private static final int FILL_PERCENT = 88;
 
   /** A block with its worst-case index overhead. */
-  private static final int UNITS_PER_BLOCK = UNITS_PER_PAGE + 14;
+  private static final int UNITS_PER_BLOCK = UNITS_PER_PAGE + IndexReserve.UNITS_PER_BLOCK;
 
   /** A replica's metadata and its share of a checkpoint. */
   private static final int UNITS_PER_REPLICA = 2 * UNITS_PER_PAGE;

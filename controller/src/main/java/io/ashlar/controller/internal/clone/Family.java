@@ -7,8 +7,12 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.SourceLink;
+import io.ashlar.model.FailureMode;
 import io.ashlar.model.Member;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -39,6 +43,34 @@ public record Family(VolumeRecord source, List<VolumeRecord> clones) {
 
   private static Stream<Member> linkedReplicas(VolumeRecord clone) {
     return clone.replicas().stream().filter(it -> !it.leaving() && SourceLink.shares(clone, it));
+  }
+
+  /**
+   * The spec without the replicas that the source lacks, if it is deleted and only clones that need
+   * no more than the rest hold it. Nobody can lower the count of a deleted volume, so rebuilding
+   * them could block a drain for good.
+   */
+  public Optional<VolumeSpec> withoutUnneededReplicas() {
+    VolumeSpec spec = source.spec();
+    if (source.copiesMissing() <= 0 || !source.snapshots().sourceDeleted() || clones.isEmpty()) {
+      return Optional.empty();
+    }
+    Set<Integer> shared = new HashSet<>();
+    int needed = spec.copies() - source.copiesMissing();
+    for (VolumeRecord clone : clones) {
+      shared.add(clone.source().orElseThrow().snapshot());
+      needed = Math.max(needed, clone.spec().copies());
+    }
+    // A user's snapshot keeps the redundancy that the volume had.
+    boolean onlyForClones =
+        source.snapshots().all().stream()
+            .allMatch(it -> it.hidden() && shared.contains(it.number()));
+    if (!onlyForClones || source.trashed() || needed >= spec.copies()) {
+      return Optional.empty();
+    }
+    FailureMode mode =
+        spec.failureMode().tolerance() < needed ? spec.failureMode() : FailureMode.SOFT;
+    return Optional.of(spec.withCopies(needed - 1, mode));
   }
 
   /** How many of a clone's replicas would find no replica of the changed source to share. */

@@ -17,6 +17,20 @@ final class Bottleneck {
 
   private Bottleneck() {}
 
+  /**
+   * @param faultyLink the volume's link that the probes find at fault, with the evidence
+   */
+  static Diagnosis of(Measurement seen, Optional<String> faultyLink) {
+    Diagnosis measured = of(seen);
+    if (faultyLink.isEmpty()) {
+      return measured;
+    }
+    String fault = "The " + faultyLink.get() + ".";
+    return measured.bottleneck().equals("none")
+        ? new Diagnosis("link", fault, seen)
+        : new Diagnosis(measured.bottleneck(), measured.summary() + " " + fault, seen);
+  }
+
   static Diagnosis of(Measurement seen) {
     if (seen.requests() == 0) {
       return new Diagnosis("idle", "The volume had no I/O: repeat this while it is slow.", seen);

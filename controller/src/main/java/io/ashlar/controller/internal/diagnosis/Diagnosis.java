@@ -1,9 +1,30 @@
 package io.ashlar.controller.internal.diagnosis;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ashlar.controller.internal.ports.FileSystemUse;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** Where a volume's requests spend their time; diagnosis.yaml describes the fields. */
-public record Diagnosis(String bottleneck, String summary, Measurement measurement) {
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record Diagnosis(
+    String bottleneck, String summary, Measurement measurement, FileSystemUse fileSystemUse) {
+  Diagnosis(String bottleneck, String summary, Measurement measurement) {
+    this(bottleneck, summary, measurement, null);
+  }
+
+  /** A full file system fails the application's writes before they reach the volume. */
+  Diagnosis with(FileSystemUse use) {
+    Optional<String> shortage = use.shortage().map("The file system %s."::formatted);
+    if (shortage.isEmpty()) {
+      return new Diagnosis(bottleneck, summary, measurement, use);
+    }
+    return Set.of("idle", "none").contains(bottleneck)
+        ? new Diagnosis("blocked", shortage.get(), measurement, use)
+        : new Diagnosis(bottleneck, summary + " " + shortage.get(), measurement, use);
+  }
+
   /** Latencies are means for one request. */
   public record Measurement(
       long windowNanos,

@@ -9,6 +9,7 @@ import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.telemetry.NodeStats;
+import io.ashlar.internal.network.LinkGraph;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -70,9 +71,27 @@ public record DiagnosisService(
                             window.disks(it, withPaths),
                             competitors(volume, it, window)))
                 .toList());
-    return hungDisk(volume, seen)
-        .or(() -> obstacle(volume, node, window, seen))
-        .orElseGet(() -> Bottleneck.of(seen));
+    Diagnosis found =
+        hungDisk(volume, seen)
+            .or(() -> obstacle(volume, node, window, seen))
+            .orElseGet(() -> Bottleneck.of(seen, faultyLink(node, volume)));
+    return stats.fileSystemOf(volume).map(found::with).orElse(found);
+  }
+
+  /** By the probes that the status reports, since a round trip does not show packet loss. */
+  private Optional<String> faultyLink(NodeId node, VolumeRecord volume) {
+    LinkGraph links = cluster.nodes().connectivity().links();
+    for (Member member : volume.replicas()) {
+      if (links.isFaulty(node, member.node())) {
+        return Optional.of(
+            "link from %s to %s is unreliable: %s"
+                .formatted(
+                    node,
+                    member.node(),
+                    links.between(node, member.node()).orElseThrow().evidence()));
+      }
+    }
+    return Optional.empty();
   }
 
   private Map<NodeId, NodeStatsReply> sample(Set<NodeId> nodes) {

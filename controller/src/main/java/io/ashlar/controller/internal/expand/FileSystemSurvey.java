@@ -1,8 +1,10 @@
 package io.ashlar.controller.internal.expand;
 
+import com.google.common.collect.Maps;
 import io.ashlar.controller.internal.ports.FileSystemUse;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.model.NodeId;
@@ -20,13 +22,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Samples the file systems of the attached volumes that expand by rule. Every controller runs it,
- * so that each can report them. Thread-safe.
+ * Samples the file systems of the attached volumes, with one request to each node. Every controller
+ * runs it, so that each can report them. Thread-safe.
  */
 public final class FileSystemSurvey {
   private static final Predicate<VolumeRecord> WATCHED =
       it ->
-          it.spec().settings().containsKey(VolumeParameter.AUTO_EXPAND.key())
+          (it.spec().settings().containsKey(VolumeParameter.AUTO_EXPAND.key())
+                  || !it.spec().uses().stream().allMatch(VolumeUse::block))
               && it.visible()
               && it.membership().attachment().isPresent();
 
@@ -87,6 +90,11 @@ public final class FileSystemSurvey {
                 ExpandRule.of(volume.spec().settings())
                     .filter(rule -> rule.isDue(use))
                     .map(rule -> new Due(volume, rule, use)));
+  }
+
+  /** The file systems that have no space or no inodes left, by the last samples. */
+  public Map<VolumeId, FileSystemUse> full() {
+    return Maps.filterValues(samples, use -> use.shortage().isPresent());
   }
 
   /** The volumes that fill up in spite of their rule. */

@@ -64,7 +64,7 @@ public final class TargetChanges {
     probes.remove(next, probe);
     Optional<String> failure = probe.failure;
     if (failure.isPresent()) {
-      throw refusal(name, failure.get());
+      throw refusal(name, old.toBeListed(next).withAdvice(name, failure.get()));
     }
   }
 

@@ -152,7 +152,7 @@ public final class TargetSync {
           .listed(listing.warning.isEmpty() ? keyed.warning() : listing.warning);
     } catch (RefusedException | IllegalArgumentException failed) {
       turns.merge(name, 1, Integer::sum);
-      return target.failed(failed.getMessage());
+      return target.failed(target.withAdvice(name, failed.getMessage()));
     }
   }
 

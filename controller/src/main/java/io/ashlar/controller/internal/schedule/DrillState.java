@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.schedule;
 
+import java.util.regex.Pattern;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
@@ -22,6 +23,10 @@ public record DrillState(
     List<BackupRecord> backups,
     long dueMillis,
     long overdueMillis) {
+  /** The problems that {@link DrillRunner} and a cancellation record. */
+  private static final Pattern NOT_CARRIED_OUT =
+      Pattern.compile("could not be (restored|verified|created)|did not finish|cancelled");
+
   public static Optional<BackupRecord> provenAmong(List<BackupRecord> newestFirst) {
     return newestFirst.stream()
         .filter(it -> it.good() && it.drill().filter(Drill::passed).isPresent())
@@ -60,6 +65,18 @@ public record DrillState(
   /** Why the last drill failed; empty if it did not. */
   public Optional<String> failure() {
     return last().map(Drill::problem).filter(it -> !it.isEmpty());
+  }
+
+  /**
+   * The newest backup, if its drill could not be carried out. A drill that found errors in the
+   * backup would only find them again.
+   */
+  public Optional<BackupRecord> repeatable() {
+    BackupRecord newest = backups.getFirst();
+    boolean failed = newest.drill().filter(it -> NOT_CARRIED_OUT.matcher(it.problem()).find()).isPresent();
+    return failed && newest.good() && !newest.busy() && !running()
+        ? Optional.of(newest)
+        : Optional.empty();
   }
 
   public boolean running() {

@@ -122,6 +122,17 @@ public record Drills(Cluster cluster, Catalog catalog, Events events) {
         .orElse("");
   }
 
+  /** Begins the schedule's failed drills again. The runner restores one backup at a time. */
+  public void repeatFailed(String schedule) {
+    for (DrillState state : states()) {
+      Optional<BackupRecord> failed = state.repeatable();
+      if (state.schedule().equals(schedule) && failed.isPresent()) {
+        begin(failed.get(), state.spec().drill().orElseThrow());
+      }
+    }
+  }
+
+  /** Does nothing if the backup's drill has changed since it was read. */
   void begin(BackupRecord backup, String mode) {
     if (mode.equals(Drill.MOUNT) && !catalog.backups.allows(Feature.FILE_BROWSING)) {
       return;
@@ -129,7 +140,7 @@ public record Drills(Cluster cluster, Catalog catalog, Events events) {
     catalog.update(
         backup.id(),
         now -> {
-          if (!now.good() || now.busy() || now.drill().isPresent()) {
+          if (!now.good() || now.busy() || !now.drill().equals(backup.drill())) {
             return now;
           }
           BackupRecord begun = now.withDrill(Drill.begun(mode, cluster.platform().epochMillis()));

@@ -61,8 +61,7 @@ final class BackupFindings {
                     DrillState::failure,
                     FindingCode.DRILL_FAILED,
                     "Volumes whose last restore drill failed",
-                    "Fix the cause; the next backup is drilled again. The last proven backup is"
-                        + " kept."),
+                    "Fix the cause; the next backup is drilled again. The last proven backup is kept.").map(it -> it.offering(BackupRemedies.ofFailedDrills(drills))),
                 drills(
                     drills,
                     it ->

@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.status;
 
+import io.ashlar.controller.internal.schedule.DrillState;
 import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.internal.schedule.ScheduleRunner;
 import io.ashlar.controller.state.VolumeRecord;
@@ -78,9 +79,29 @@ record BackupRemedies(Catalog catalog, List<VolumeRecord> volumes) {
         .isPresent();
   }
 
-  /** Only a demoted volume is known to be complete. For the others, the user has to decide. */
+  /** A damaged backup has its own finding, and errors in a file system need a repair. */
+  static List<Action> ofFailedDrills(List<DrillState> drills) {
+    return drills.stream()
+        .filter(it -> it.repeatable().isPresent())
+        .map(it -> Action.Verb.SCHEDULE_RETRY.with(it.schedule()))
+        .distinct()
+        .toList();
+  }
+
+  /** Only a demoted volume is known to be complete. A standby may hold the only copy. */
   static List<Action> ofFailedRestore(VolumeRecord volume) {
     Restore restore = RestoreChanges.of(volume);
+    if (restore.phase() == Restore.Phase.RESTORING || restore.phase() == Restore.Phase.IMPORTING) {
+      return List.of(
+          Action.Verb.VOLUME_DELETE
+              .with(volume.id())
+              .warning(
+                  RestoreChanges.isStale(volume)
+                      ? "Only if it was never used: if its restore had finished, this deletes what"
+                          + " was written since. 'ashlar backup promote --force' keeps it."
+                      : "This gives the restore up, and deletes the incomplete volume. Otherwise"
+                          + " it is retried every ten minutes."));
+    }
     return RestoreChanges.isStale(volume)
             && (restore.demoted() || restore.phase() == Restore.Phase.RESUMING)
         ? List.of(

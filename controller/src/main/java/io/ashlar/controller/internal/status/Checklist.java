@@ -3,7 +3,11 @@ package io.ashlar.controller.internal.status;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -18,14 +22,18 @@ public record Checklist(List<Item> items) {
       String name, String result, String message, String remedy, List<Finding.Subject> volumes) {}
 
   /**
-   * @param backupAge of its newest undamaged backup
+   * @param exempt it needs no backup
+   * @param backupAge of its newest undamaged backup in an available target
+   * @param unavailableTargets those that hold its other undamaged backups
    * @param proven an undamaged backup has passed a drill
    * @param replicas in total
    * @param zones how many have a replica
    */
   record Volume(
       Finding.Subject subject,
+      boolean exempt,
       Optional<Duration> backupAge,
+      Set<String> unavailableTargets,
       boolean proven,
       boolean trash,
       int replicas,
@@ -33,29 +41,30 @@ public record Checklist(List<Item> items) {
 
   /**
    * @param zones how many have a storage node
+   * @param schedules whether each backup schedule is suspended, by its name
    */
-  static Checklist of(List<Volume> volumes, long zones, List<Finding> findings) {
+  static Checklist of(
+      List<Volume> volumes,
+      long zones,
+      List<Finding> findings,
+      SortedMap<String, Boolean> schedules) {
     Rules rules = new Rules(volumes, findings);
     return new Checklist(
         List.of(
-            rules
-                .lacking(
-                    "backups",
-                    it -> it.backupAge.filter(age -> age.compareTo(RECENT) <= 0).isEmpty(),
-                    "without a backup from the last 48 hours",
-                    "Add a target, and give 'ashlar schedule set' its --target.")
-                .orElse(passed("backups", "Every volume has a backup from the last 48 hours.")),
+            rules.ofBackups(
+                "backups",
+                it -> it.backupAge.filter(age -> age.compareTo(RECENT) <= 0).isEmpty(),
+                "a backup from the last 48 hours",
+                backupRemedy(schedules)),
             rules
                 .reported("drills", FindingCode.DRILL_FAILED, FindingCode.DRILL_OVERDUE)
-                .or(
-                    () ->
-                        rules.lacking(
-                            "drills",
-                            it -> !it.proven,
-                            "without a backup that has passed a drill",
-                            "Run 'ashlar schedule update NAME --drill mount' on their backup"
-                                + " schedule."))
-                .orElse(passed("drills", "Every volume has a backup that has passed a drill.")),
+                .orElse(
+                    rules.ofBackups(
+                        "drills",
+                        it -> !it.proven,
+                        "a backup that has passed a drill",
+                        "Run 'ashlar schedule update NAME --drill mount' on their backup"
+                            + " schedule.")),
             rules
                 .lacking(
                     "trash",
@@ -111,12 +120,51 @@ public record Checklist(List<Item> items) {
                 .orElse(passed("front-ends", "No node reports a limited front-end."))));
   }
 
+  private static String backupRemedy(SortedMap<String, Boolean> schedules) {
+    String exempt = " Give a volume that needs none the parameter backup-exempt=true.";
+    if (schedules.isEmpty()) {
+      return "Add a target, and give 'ashlar schedule set' its --target." + exempt;
+    }
+    for (Map.Entry<String, Boolean> schedule : schedules.entrySet()) {
+      if (schedule.getValue()) {
+        return "A backup schedule is suspended: run 'ashlar schedule resume %s'.%s"
+            .formatted(schedule.getKey(), exempt);
+      }
+    }
+    return "Check in 'ashlar schedule list' that a backup schedule selects them and runs." + exempt;
+  }
+
   private static Item passed(String name, String message) {
     return new Item(name, "passed", message, "", List.of());
   }
 
   /** The two ways in which a check fails. */
   private record Rules(List<Volume> volumes, List<Finding> findings) {
+    /**
+     * @param wanted what each volume should have
+     */
+    Item ofBackups(String name, Predicate<Volume> lacks, String wanted, String remedy) {
+      Predicate<Volume> fails = lacks.and(it -> !it.exempt);
+      Set<String> targets = new TreeSet<>();
+      volumes.stream().filter(fails).forEach(it -> targets.addAll(it.unavailableTargets));
+      Optional<Item> failed =
+          targets.isEmpty()
+              ? lacking(name, fails, "without " + wanted, remedy)
+              : lacking(
+                  name,
+                  fails,
+                  "without %s, not counting those in the unavailable target %s"
+                      .formatted(wanted, String.join(" or ", targets)),
+                  "Fix the cause that 'ashlar backup target list' gives.");
+      long exempt = volumes.stream().filter(Volume::exempt).count();
+      return failed.orElse(
+          passed(
+              name,
+              "Every volume has %s%s."
+                  .formatted(
+                      wanted, exempt == 0 ? "" : ", except " + exempt + " with backup-exempt")));
+    }
+
     Optional<Item> lacking(String name, Predicate<Volume> fails, String which, String remedy) {
       List<Finding.Subject> failed =
           volumes.stream()

@@ -1,6 +1,9 @@
 package io.ashlar.controller.internal.status;
 
+import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.schedule.DrillState;
 import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.internal.volume.VolumeLookup;
@@ -10,13 +13,22 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.backup.ScheduleRecord;
+import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeParameter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,13 +38,27 @@ public record ChecklistService(
     StatusService status,
     VolumeLookup lookup,
     TrashPolicy trash,
-    Optional<Backups> backups) {
+    Optional<BackupContext> backups) {
   public Checklist check() {
     Map<String, List<BackupRecord>> good =
         backups.stream()
-            .flatMap(it -> it.list().stream())
+            .flatMap(it -> new Backups(it).list().stream())
             .filter(BackupRecord::good)
             .collect(Collectors.groupingBy(BackupRecord::volumeId));
+    Set<String> available = new HashSet<>();
+    SortedMap<String, Boolean> suspended = new TreeMap<>();
+    if (backups.isPresent()) {
+      for (Versioned<TargetRecord> target : new Targets(backups.get()).list()) {
+        if (target.value().available()) {
+          available.add(target.key());
+        }
+      }
+      for (Versioned<ScheduleRecord> schedule : new Schedules(backups.get()).list()) {
+        if (!schedule.value().spec().target().isEmpty()) {
+          suspended.put(schedule.key(), schedule.value().spec().suspend());
+        }
+      }
+    }
     Map<NodeId, String> zones =
         cluster.nodes().all().stream()
             .filter(it -> !it.computeOnly())
@@ -40,10 +66,11 @@ public record ChecklistService(
     return Checklist.of(
         cluster.volumes().cached().values().stream()
             .filter(ChecklistService::needsProtection)
-            .map(it -> facts(it, good.getOrDefault(it.id().value(), List.of()), zones))
+            .map(it -> facts(it, good.getOrDefault(it.id().value(), List.of()), available, zones))
             .toList(),
         countZones(zones.values().stream()),
-        status.report().findings());
+        status.report().findings(),
+        suspended);
   }
 
   /** Standbys, unfinished restores and temporary claims hold only copies of other data. */
@@ -56,13 +83,27 @@ public record ChecklistService(
   }
 
   private Checklist.Volume facts(
-      VolumeRecord volume, List<BackupRecord> good, Map<NodeId, String> zones) {
+      VolumeRecord volume,
+      List<BackupRecord> recorded,
+      Set<String> available,
+      Map<NodeId, String> zones) {
+    List<BackupRecord> good = new ArrayList<>();
+    Set<String> unavailable = new HashSet<>();
+    for (BackupRecord backup : recorded) {
+      if (available.stream().anyMatch(backup::isIn)) {
+        good.add(backup);
+      } else {
+        unavailable.add(backup.target());
+      }
+    }
     long now = cluster.platform().epochMillis();
     return new Checklist.Volume(
         new Finding.Subject(volume.id().value(), lookup.displayName(volume)),
+        VolumeParameter.BACKUP_EXEMPT.isTrueIn(volume.spec().settings()),
         good.stream()
             .map(it -> Duration.ofMillis(now - it.createdMillis()))
             .min(Comparator.naturalOrder()),
+        unavailable,
         DrillState.provenAmong(good).isPresent(),
         !trash.keepFor(volume).isZero(),
         volume.spec().copies(),

@@ -1,18 +1,22 @@
 package io.ashlar.controller.internal.status;
 
 import io.ashlar.control.v1.Disk;
+import io.ashlar.control.v1.HostShortage;
+import io.ashlar.controller.internal.ports.FileSystemUse;
+import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * Disks and file systems that fill up although balancing or auto-expand should prevent it. Pure.
- */
+/** Disks, hosts and file systems that fill up. Pure. */
 final class FillingFindings {
 
   private FillingFindings() {}
@@ -70,5 +74,62 @@ final class FillingFindings {
                 .map(it -> new Finding.Subject(it.id().value(), name.apply(it)))
                 .toList(),
             volumes.size()));
+  }
+
+  static Optional<Finding> ofHost(NodeId node, List<Disk> disks) {
+    for (Disk disk : disks) {
+      if (disk.hasHostShortage()) {
+        HostShortage host = disk.getHostShortage();
+        return Optional.of(
+            new Finding(
+                host.getKubelet() ? Finding.Severity.WARNING : Finding.Severity.INFO,
+                FindingCode.HOST_SPACE_LOW,
+                "The system disk of node %s, which holds the pool file %s, has only %d%% (%s) free.%s"
+                    .formatted(
+                        node,
+                        disk.getPath(),
+                        100 * host.getFreeBytes() / Math.max(1, host.getTotalBytes()),
+                        ByteText.of(host.getFreeBytes()),
+                        host.getKubelet() ? " By default, the kubelet evicts pods below 15%." : ""),
+                "Free space on the host. Or add a disk elsewhere, then drain and remove this one,"
+                    + " and delete its file.",
+                "ashlar disk list --node " + node));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * @param full by volume; may have others than {@code volumes}, which are not reported
+   */
+  static Optional<Finding> ofFullFileSystems(
+      List<VolumeRecord> volumes,
+      Map<VolumeId, FileSystemUse> full,
+      Function<VolumeRecord, String> name) {
+    List<VolumeRecord> affected =
+        volumes.stream()
+            .filter(it -> full.containsKey(it.id()))
+            .sorted(Comparator.comparing(name))
+            .toList();
+    if (affected.isEmpty()) {
+      return Optional.empty();
+    }
+    VolumeRecord first = affected.getFirst();
+    return Optional.of(
+        new Finding(
+            Finding.Severity.WARNING,
+            FindingCode.FILE_SYSTEM_FULL,
+            "Full file systems: %d. That of %s %s."
+                .formatted(
+                    affected.size(),
+                    name.apply(first),
+                    full.get(first.id()).shortage().orElseThrow()),
+            "Delete files, or expand the volume, which adds space and inodes: raise its claim's"
+                + " request, or use 'ashlar volume resize' if it has no claim.",
+            "ashlar volume get " + first.id(),
+            affected.stream()
+                .map(it -> new Finding.Subject(it.id().value(), name.apply(it)))
+                .toList(),
+            affected.size()));
   }
 }

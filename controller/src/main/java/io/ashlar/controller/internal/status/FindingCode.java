@@ -160,7 +160,7 @@ public enum FindingCode {
       "nodes-and-disks.md#drain-a-node"),
   DRILL_FAILED(
       "A backup could not be restored in a drill, or its file system has errors.",
-      "Fix the cause that `ashlar backup drills` gives.",
+      "Fix the cause that `ashlar backup drills` gives, and run `ashlar schedule retry`.",
       "troubleshooting.md#a-drill-fails-or-is-overdue"),
   DRILL_OVERDUE(
       "Two drills were due since the last one that passed.",
@@ -183,10 +183,19 @@ public enum FindingCode {
       "A file system fills up in spite of auto-expand.",
       "Read the event `AutoExpandBlocked`. Without one, lower the threshold or raise the step.",
       "volumes.md#expand-by-rule"),
+  FILE_SYSTEM_FULL(
+      "A mounted file system has used 98% of its space or of its inodes, and has little left.",
+      "Expand the volume, which adds both, or delete files.",
+      "troubleshooting.md#a-file-system-is-full"),
   FRONT_END_LIMITED(
       "A node's kernel or settings rule out the preferred block device front-end.",
       "Use Linux 5.10 or newer with the `nbd` module, and the front-end `auto`.",
       ""),
+  HOST_SPACE_LOW(
+      "A pool file shares the file system of the kubelet or the root, and less than 15% of that is"
+          + " free. The kubelet then evicts pods.",
+      "Free space on the host, or add a disk elsewhere, and drain, remove and delete the file.",
+      "nodes-and-disks.md#pool-files-on-the-system-disk"),
   JOB_STALLED(
       "A running backup, restore, verification or deletion has made no progress for five minutes.",
       "Check the other findings of its node, its target and its volume.",
@@ -335,7 +344,7 @@ public enum FindingCode {
       "Unless it is starting, check its log and its agent port.",
       "troubleshooting.md#a-volume-is-unverified"),
   RESTORE_FAILED(
-      "A restore failed.", "Fix the cause that `ashlar backup restores` gives.", "restore.md"),
+      "A restore failed.", "Fix the cause that `ashlar backup restores` gives, or delete the volume.", "restore.md"),
   RESTORE_STALLED(
       "A restore keeps being interrupted.",
       "Fix the cause that `ashlar backup restores` gives; it then continues.",

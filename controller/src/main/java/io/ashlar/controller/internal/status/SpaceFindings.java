@@ -170,10 +170,27 @@ final class SpaceFindings {
                     lacksNode ? "is eligible" : "has space",
                     volumeCount(volumes.size())),
             (lacksNode
-                    ? "Add or uncordon a node" + withClass(volumes) + ", or lower 'replicas'"
+                    ? "Add or uncordon a node" + withClass(volumes) + fewerReplicas(volumes)
                     : ADD_SPACE)
                 + ". To cancel the drain, undo any 'kubectl cordon', and:",
             Action.Verb.NODE_UNCORDON.with(node.id())));
+  }
+
+  /** Only a volume that exists for its user can be changed. */
+  private static String fewerReplicas(List<VolumeRecord> volumes) {
+    List<String> ways = new ArrayList<>();
+    if (volumes.stream().anyMatch(VolumeRecord::visible)) {
+      ways.add("lower 'replicas'");
+    }
+    if (volumes.stream().anyMatch(VolumeRecord::trashed)) {
+      ways.add("purge the volumes that are in the trash");
+    }
+    if (volumes.stream().anyMatch(it -> !it.visible() && !it.trashed())) {
+      ways.add(
+          "delete the snapshots of the deleted volumes and lower 'replicas' of their linked"
+              + " clones");
+    }
+    return ", or " + String.join(", and ", ways);
   }
 
   private static Optional<Finding> lossWithoutSpace(String kind, List<Loss> losses) {

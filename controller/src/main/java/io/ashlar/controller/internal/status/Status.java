@@ -1,7 +1,9 @@
 package io.ashlar.controller.internal.status;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.IndexReserve;
 import java.util.List;
 import java.util.Map;
 
@@ -26,7 +28,12 @@ public record Status(
   public record Nodes(int total, long reachable) {}
 
   public record Capacity(
-      long totalBytes, long freeBytes, long provisionedBytes, List<ClassCapacity> classes) {}
+      long totalBytes, long freeBytes, long provisionedBytes, List<ClassCapacity> classes) {
+    @JsonProperty
+    public long reservedBytes() {
+      return IndexReserve.bytes(totalBytes, freeBytes);
+    }
+  }
 
   public record ClassCapacity(
       String name, int nodes, long totalBytes, long freeBytes, long provisionedBytes) {}

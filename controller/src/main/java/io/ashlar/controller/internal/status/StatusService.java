@@ -7,6 +7,7 @@ import io.ashlar.controller.internal.disks.Offer;
 import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.internal.health.VolumeHealth;
 import io.ashlar.controller.internal.operation.Operation;
+import io.ashlar.controller.internal.ports.FileSystemUse;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeStatus;
@@ -18,6 +19,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,6 +50,7 @@ public final class StatusService {
   private final List<Supplier<List<Finding>>> sources = new CopyOnWriteArrayList<>();
   private volatile Predicate<NodeId> lockedOut = _ -> false;
   private volatile Supplier<List<Operation>> stalled = List::of;
+  private volatile Supplier<Map<VolumeId, FileSystemUse>> fullFileSystems = Map::of;
 
   /**
    * @param lookups gives a new lookup for each report
@@ -84,6 +87,10 @@ public final class StatusService {
   /** Names the operations that make no progress. */
   public void includeStalls(Supplier<List<Operation>> operations) {
     stalled = operations;
+  }
+
+  public void includeFullFileSystems(Supplier<Map<VolumeId, FileSystemUse>> full) {
+    fullFileSystems = full;
   }
 
   public Status report() {
@@ -127,6 +134,8 @@ public final class StatusService {
         records.stream().map(it -> assess(it, name, space, network)).toList();
     List<Finding> findings = new ArrayList<>(VolumeFindings.forTenant(volumes));
     FillingFindings.ofFileSystems(filling.get().stream().filter(visible).toList(), name)
+        .ifPresent(findings::add);
+    FillingFindings.ofFullFileSystems(records, fullFileSystems.get(), name)
         .ifPresent(findings::add);
     backups.ifPresent(
         it -> findings.addAll(new HistoryFindings(cluster, it, records, name).ofVolumes()));
@@ -271,6 +280,7 @@ public final class StatusService {
         (node, sample) -> {
           sample.getDisksList().forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add));
           all.addAll(FillingFindings.ofDisks(node, sample.getDisksList()));
+          FillingFindings.ofHost(node, sample.getDisksList()).ifPresent(all::add);
           Findings.ofFrontEnd(node, sample.getFrontEndWarning()).ifPresent(all::add);
           Findings.ofMapCache(node, sample.getMapCacheAdvice()).ifPresent(all::add);
         });
@@ -278,6 +288,7 @@ public final class StatusService {
         VolumeFindings.of(volumes, nodes.stream().filter(it -> !it.computeOnly()).count() == 1));
     all.addAll(ManifestFindings.of(records, name));
     FillingFindings.ofFileSystems(filling.get(), name).ifPresent(all::add);
+    FillingFindings.ofFullFileSystems(records, fullFileSystems.get(), name).ifPresent(all::add);
     all.addAll(
         TrashFindings.of(
             records.stream().filter(VolumeRecord::trashed).toList(), cluster.health()::of));

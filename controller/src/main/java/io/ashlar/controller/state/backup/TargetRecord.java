@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.StoredAs;
+import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,6 +63,20 @@ public record TargetRecord(
 
   public TargetRecord failed(String why) {
     return new TargetRecord(spec, spec.fingerprint(), initialized, false, why, key, open);
+  }
+
+  /**
+   * A repository that has vanished is never made again by itself, because an unmounted share looks
+   * the same. This adds the way to do it to a message that says so.
+   */
+  @Internal
+  public String withAdvice(String name, String failure) {
+    if (spec.readOnly() || mayCreate() || !failure.contains("there is no backup repository")) {
+      return failure;
+    }
+    return ("%s. If you have emptied it to start over, run 'ashlar backup target delete %s', and"
+            + " set the target again")
+        .formatted(failure, name);
   }
 
   /** Whether a listing may create the repository. */

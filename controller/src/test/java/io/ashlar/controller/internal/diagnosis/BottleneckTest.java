@@ -6,7 +6,10 @@ import io.ashlar.controller.internal.diagnosis.Diagnosis.Competitor;
 import io.ashlar.controller.internal.diagnosis.Diagnosis.Device;
 import io.ashlar.controller.internal.diagnosis.Diagnosis.Measurement;
 import io.ashlar.controller.internal.diagnosis.Diagnosis.Replica;
+import io.ashlar.controller.internal.ports.FileSystemUse;
 import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,5 +59,29 @@ final class BottleneckTest {
             List.of(fast, slow));
     assertThat(Bottleneck.of(seen).bottleneck()).isEqualTo(expected);
     assertThat(Bottleneck.of(seen).summary()).doesNotContain("node1");
+  }
+
+  private static Measurement fast(long requests) {
+    Replica replica = new Replica("node2", requests, 0, MILLI, List.of(), List.of());
+    return new Measurement(2000 * MILLI, requests, 0, MILLI, 0, 0, 0, 0, List.of(replica));
+  }
+
+  @Test
+  void aLinkThatTheStatusReportsIsNeverCleared() {
+    Optional<String> lossy = Optional.of("link is unreliable: 4.0% packet loss");
+    assertThat(Bottleneck.of(fast(100), lossy).bottleneck()).isEqualTo("link");
+    assertThat(Bottleneck.of(fast(100), lossy).summary()).contains("4.0%").doesNotContain("No ");
+    assertThat(Bottleneck.of(fast(0), lossy).summary()).contains("no I/O", "4.0%");
+  }
+
+  @Test
+  void aFullFileSystemExplainsAVolumeWithoutIo() {
+    Diagnosis idle = Bottleneck.of(fast(0));
+    assertThat(idle.with(new FileSystemUse(8 << 20, 48 << 20, 16_384, 0)).summary())
+        .isEqualTo("The file system is out of inodes, with 0 of 16384 free.");
+    assertThat(idle.with(new FileSystemUse(236 << 20, 20_480, 64, 2)).summary())
+        .contains("out of space");
+    assertThat(idle.with(new FileSystemUse(4000L << 30, 60L << 30, 64, 9999)).bottleneck())
+        .isEqualTo("idle");
   }
 }

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,7 +19,9 @@ final class ChecklistTest {
       int backupHours, boolean proven, boolean trash, int replicas, int zones) {
     return new Checklist.Volume(
         new Finding.Subject("id", "shop/db"),
+        false,
         Optional.of(Duration.ofHours(backupHours)),
+        Set.of(),
         proven,
         trash,
         replicas,
@@ -27,7 +31,7 @@ final class ChecklistTest {
   private static List<String> failed(Checklist.Volume volume, int zones, FindingCode... codes) {
     List<Finding> findings =
         Stream.of(codes).map(it -> new Finding(Finding.Severity.INFO, it, "", "", "")).toList();
-    return Checklist.of(List.of(volume), zones, findings).items().stream()
+    return Checklist.of(List.of(volume), zones, findings, new TreeMap<>()).items().stream()
         .filter(it -> it.result().equals("failed"))
         .map(Checklist.Item::name)
         .toList();
@@ -56,7 +60,7 @@ final class ChecklistTest {
                 .results()
                 .map(it -> it.group(1)))
         .containsExactlyElementsOf(
-            Checklist.of(List.of(), 0, List.of()).items().stream()
+            Checklist.of(List.of(), 0, List.of(), new TreeMap<>()).items().stream()
                 .map(Checklist.Item::name)
                 .toList());
   }

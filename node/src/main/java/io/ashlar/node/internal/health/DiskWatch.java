@@ -2,6 +2,7 @@ package io.ashlar.node.internal.health;
 
 import io.ashlar.control.v1.Disk;
 import io.ashlar.control.v1.DiskTiming;
+import io.ashlar.control.v1.HostShortage;
 import io.ashlar.control.v1.SmartHealth;
 import io.ashlar.env.Clock;
 import io.ashlar.internal.progress.DependencyProblem;
@@ -20,11 +21,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The progress, latency and SMART data of one disk. Sampled on its loop, and read on any thread.
  */
 final class DiskWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
+  private static final long HOST_INTERVAL_NANOS = Duration.ofSeconds(15).toNanos();
   private static final long SMART_INTERVAL_NANOS = Duration.ofMinutes(5).toNanos();
 
   final String pool;
@@ -34,13 +39,20 @@ final class DiskWatch {
   private final Timer latency;
   private final SlowStreak slow = new SlowStreak(Kind.DISK);
   private final AtomicBoolean readingSmart = new AtomicBoolean();
+  private final HostSpace host;
+  private final AtomicBoolean readingHost = new AtomicBoolean();
+  private long hostDueNanos;
+  private volatile Optional<HostShortage> hostShortage = Optional.empty();
   private long smartDueNanos;
   private volatile Optional<SmartHealth> smart = Optional.empty();
   private volatile DiskTiming sampled = DiskTiming.getDefaultInstance();
   private volatile long stalledNanos;
   private volatile long sampledAtNanos;
 
-  DiskWatch(String id, Path path, LogStore store, Clock clock, NodeMetrics metrics) {
+  DiskWatch(
+      String id, Path path, LogStore store, Clock clock, NodeMetrics metrics, HostSpace host) {
+    this.host = host;
+    this.hostDueNanos = clock.nanos();
     this.pool = store.identity().pool();
     this.store = store;
     this.path = path;
@@ -85,6 +97,24 @@ final class DiskWatch {
     if (now >= smartDueNanos && readingSmart.compareAndSet(false, true)) {
       smartDueNanos = now + SMART_INTERVAL_NANOS;
       Thread.ofPlatform().name("smart").daemon().start(this::readSmart);
+    }
+    if (now >= hostDueNanos && readingHost.compareAndSet(false, true)) {
+      hostDueNanos = now + HOST_INTERVAL_NANOS;
+      Thread.ofPlatform().name("host-space").daemon().start(this::readHost);
+    }
+  }
+
+  /** On its own thread, because statfs(2) can hang with the disk. */
+  private void readHost() {
+    try {
+      Optional<HostShortage> shortage = host.shortage(path);
+      if (shortage.isPresent() && hostShortage.isEmpty()) {
+        LOG.warn(
+            "event=host_space_low path={} reason=\"{}\"", path, HostSpace.describe(shortage.get()));
+      }
+      hostShortage = shortage;
+    } finally {
+      readingHost.set(false);
     }
   }
 
@@ -135,6 +165,7 @@ final class DiskWatch {
   Disk describe(Disk disk) {
     Disk.Builder described = disk.toBuilder().setStalled(stall().isPresent());
     smart.ifPresent(described::setSmart);
+    hostShortage.ifPresent(described::setHostShortage);
     return described
         .setDetail(
             Stream.of(

@@ -39,10 +39,13 @@ public final class ProgressMonitor implements HeartbeatListener {
   private final Dependencies dependencies;
   private final Clock clock;
   private final NodeMetrics metrics;
+  private final HostSpace host;
   private final Map<String, DiskWatch> disks = new ConcurrentSkipListMap<>();
   private final Map<NodeId, Link> links = new ConcurrentHashMap<>();
 
-  public ProgressMonitor(NodeId self, Dependencies dependencies, Clock clock, NodeMetrics metrics) {
+  public ProgressMonitor(
+      NodeId self, Dependencies dependencies, Clock clock, NodeMetrics metrics, HostSpace host) {
+    this.host = host;
     this.self = self;
     this.dependencies = dependencies;
     this.clock = clock;
@@ -62,7 +65,7 @@ public final class ProgressMonitor implements HeartbeatListener {
       disks
           .computeIfAbsent(
               HexFormat.of().toHexDigits(id),
-              name -> new DiskWatch(name, working.get(id), store, clock, metrics))
+              name -> new DiskWatch(name, working.get(id), store, clock, metrics, host))
           .sample();
     }
   }

@@ -21,6 +21,7 @@ public final class HostChecks {
           "umount",
           "losetup",
           "blkid",
+          "wipefs",
           "blockdev",
           "setpriv",
           "mkfs.ext4",

@@ -21,6 +21,10 @@ public final class DiagnosisView {
   public static String text(Diagnosis diagnosis) {
     Measurement seen = diagnosis.measurement();
     return (seen.windowNanos() == 0 ? "" : new DiagnosisView(seen).table() + "\n")
+        + diagnosis
+            .fileSystemUse()
+            .map(it -> "File system: " + VolumeView.describe(it) + ".\n")
+            .orElse("")
         + Terminal.printable(diagnosis.summary())
         + "\n";
   }

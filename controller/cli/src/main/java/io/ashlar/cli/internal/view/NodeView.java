@@ -91,10 +91,13 @@ public final class NodeView implements View<Node> {
     for (Pool pool : node.pools()) {
       lines.add(
           "Pool " + pool.name(),
-          "%s, %s free%s"
+          "%s, %s free%s%s"
               .formatted(
                   Sizes.text(pool.totalBytes()),
                   Sizes.text(pool.freeBytes()),
+                  pool.reservedBytes()
+                      .map(it -> ", " + Sizes.used(pool.totalBytes(), pool.freeBytes(), it))
+                      .orElse(""),
                   pool.failed() ? ", failed" : ""));
     }
     lines.add(

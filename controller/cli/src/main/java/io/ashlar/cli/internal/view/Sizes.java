@@ -28,4 +28,10 @@ public final class Sizes {
   static String text(Optional<Long> bytes) {
     return bytes.map(Sizes::text).orElse("-");
   }
+
+  /** What is not free, divided into data and reserve. */
+  static String used(long totalBytes, long freeBytes, long reservedBytes) {
+    return "%s of data, %s reserved for the index"
+        .formatted(text(totalBytes - freeBytes - reservedBytes), text(reservedBytes));
+  }
 }

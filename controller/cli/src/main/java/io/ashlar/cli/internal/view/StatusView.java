@@ -56,6 +56,11 @@ public final class StatusView {
                     Sizes.text(capacity.freeBytes()),
                     Sizes.text(capacity.totalBytes()),
                     Sizes.text(capacity.provisionedBytes())));
+    if (capacity.reservedBytes().isPresent()) {
+      details.add(
+          "Used",
+          Sizes.used(capacity.totalBytes(), capacity.freeBytes(), capacity.reservedBytes().get()));
+    }
     List<ClassCapacity> classes = capacity.classes().orElse(List.of());
     if (classes.stream().anyMatch(it -> !it.name().equals(DiskView.DEFAULT_CLASS))) {
       for (ClassCapacity each : classes) {

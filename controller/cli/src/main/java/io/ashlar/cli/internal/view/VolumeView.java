@@ -1,6 +1,7 @@
 package io.ashlar.cli.internal.view;
 
 import io.ashlar.cli.internal.client.generated.Copy;
+import io.ashlar.cli.internal.client.generated.FileSystemUse;
 import io.ashlar.cli.internal.client.generated.Volume;
 import io.ashlar.cli.internal.client.generated.VolumeShare;
 import java.util.List;
@@ -106,7 +107,9 @@ public final class VolumeView implements View<Volume> {
   }
 
   private static void addSettings(Volume volume, Details lines) {
-    lines.add("File system", volume.fileSystem());
+    lines.add(
+        "File system",
+        volume.fileSystem() + volume.fileSystemUse().map(it -> ", " + describe(it)).orElse(""));
     lines.add(
         "Replicas",
         "%d in total (parameter replicas=%d excludes the first)"
@@ -119,6 +122,15 @@ public final class VolumeView implements View<Volume> {
         .orElse(Map.of())
         .forEach((key, value) -> lines.add("Setting", key + "=" + value));
     volume.warnings().orElse(List.of()).forEach(warning -> lines.add("Warning", warning));
+  }
+
+  static String describe(FileSystemUse use) {
+    return "%s of %s and %d of %d inodes used"
+        .formatted(
+            Sizes.text(use.usedBytes()),
+            Sizes.text(use.usedBytes() + use.availableBytes()),
+            use.usedInodes(),
+            use.usedInodes() + use.freeInodes());
   }
 
   private static String state(Copy replica) {

@@ -5,7 +5,6 @@ import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
-import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.internal.status.ChecklistService;
 import io.ashlar.controller.internal.status.Status;
 import io.ashlar.controller.internal.status.StatusService;
@@ -38,7 +37,7 @@ public record StatusResource(ApiServices context) implements Resource {
             context.status(),
             context.lookup(),
             context.services().ports().trash(),
-            context.backups().map(Backups::new));
+            context.backups());
     Json.respond(exchange, 200, Json.TYPE, service.check());
   }
 

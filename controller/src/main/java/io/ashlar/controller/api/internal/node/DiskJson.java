@@ -5,6 +5,7 @@ import io.ashlar.control.v1.Disk;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.IndexReserve;
 import java.util.List;
 import java.util.Locale;
 
@@ -17,11 +18,13 @@ record DiskJson(
     String state,
     long totalBytes,
     long freeBytes,
+    long reservedBytes,
     int shards,
     String detail,
     String diskClass,
     String health,
-    Integer wearPercent) {
+    Integer wearPercent,
+    List<String> notes) {
   static DiskJson of(NodeId node, Disk disk) {
     return new DiskJson(
         node.value(),
@@ -32,11 +35,13 @@ record DiskJson(
             : disk.getState().name().toLowerCase(Locale.ROOT).replace('_', '-'),
         disk.getTotalBytes(),
         disk.getFreeBytes(),
+        IndexReserve.bytes(disk.getTotalBytes(), disk.getFreeBytes()),
         disk.getShards(),
         disk.getDetail(),
         disk.getDiskId().isEmpty() ? "" : DiskClass.orDefault(disk.getPool()),
         health(disk),
-        disk.getSmart().hasWearPercent() ? disk.getSmart().getWearPercent() : null);
+        disk.getSmart().hasWearPercent() ? disk.getSmart().getWearPercent() : null,
+        disk.getNotesList().isEmpty() ? null : disk.getNotesList());
   }
 
   private static String health(Disk disk) {

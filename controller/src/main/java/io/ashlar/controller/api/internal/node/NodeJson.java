@@ -6,6 +6,7 @@ import io.ashlar.controller.placement.Candidate;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.internal.network.LinkGraph;
+import io.ashlar.model.internal.IndexReserve;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -23,7 +24,7 @@ record NodeJson(
     long provisionedBytes,
     long attached,
     int maxVolumes,
-    List<PoolState> pools,
+    List<Pool> pools,
     SortedMap<String, String> topology,
     String agentAddress,
     String replicationAddress,
@@ -51,7 +52,7 @@ record NodeJson(
         node.provisionedBytes(),
         attached,
         record.maxVolumes(),
-        record.pools(),
+        record.pools().stream().map(Pool::of).toList(),
         record.topology(),
         record.agentAddress(),
         record.replicationAddress(),
@@ -60,5 +61,16 @@ record NodeJson(
         stats.map(NodeStatsReply::getFrontEndWarning).filter(it -> !it.isEmpty()).orElse(null),
         LinkJson.allOf(record.id(), links),
         node.node().cutOff());
+  }
+
+  record Pool(String name, long totalBytes, long freeBytes, long reservedBytes, boolean failed) {
+    static Pool of(PoolState pool) {
+      return new Pool(
+          pool.name(),
+          pool.totalBytes(),
+          pool.freeBytes(),
+          IndexReserve.bytes(pool.totalBytes(), pool.freeBytes()),
+          pool.failed());
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.ashlar.controller.api.internal.volume;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.control.v1.ReplicaUsage;
+import io.ashlar.controller.internal.ports.FileSystemUse;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.nodes.NodeAgents.Resync;
 import io.ashlar.controller.state.ContentSource;
@@ -65,7 +66,8 @@ public record VolumeJson(
     Long snapshotBytes,
     ShareJson share,
     List<String> attachedNodes,
-    LinkJson link) {
+    LinkJson link,
+    FileSystemUse fileSystemUse) {
 
   /** Of a volume that is a device and nothing else. */
   public static final String RAW = "none";
@@ -119,9 +121,13 @@ public record VolumeJson(
 
   /**
    * @param resyncs those under way, as far as they were asked for
+   * @param use of its file system, if that was measured
    */
   static VolumeJson of(
-      Versioned<VolumeRecord> volume, VolumeDetails details, List<Resync> resyncs) {
+      Versioned<VolumeRecord> volume,
+      VolumeDetails details,
+      List<Resync> resyncs,
+      Optional<FileSystemUse> use) {
     VolumeRecord record = volume.value();
     VolumeSpec spec = record.spec();
     HealthReport health = details.health(record);
@@ -147,7 +153,14 @@ public record VolumeJson(
                     .or(() -> RecoveredRollback.obstacle(record))
                     .map(it -> "The volume cannot be attached: " + it + ".")
                     .stream(),
-                Stream.concat(acknowledgedLoss(record).stream(), spec.warnings().stream()))
+                Stream.of(
+                        acknowledgedLoss(record).stream(),
+                        use
+                            .flatMap(FileSystemUse::shortage)
+                            .map("The file system %s."::formatted)
+                            .stream(),
+                        spec.warnings().stream())
+                    .flatMap(it -> it))
             .toList(),
         summary.node().map(NodeId::value).orElse(null),
         record.membership().rollback() == 0
@@ -169,7 +182,8 @@ public record VolumeJson(
         usage.map(ReplicaUsage::getSnapshotBytes).orElse(null),
         record.shared() ? ShareJson.of(record) : null,
         attachedNodes(record),
-        SourceLink.isLinked(record) ? LinkJson.of(record, details) : null);
+        SourceLink.isLinked(record) ? LinkJson.of(record, details) : null,
+        use.orElse(null));
   }
 
   private static List<String> attachedNodes(VolumeRecord record) {

@@ -122,7 +122,10 @@ public final class VolumesResource implements Resource {
     VolumeDetails details = new VolumeDetails(context, Scope.of(exchange), page.entries());
     List<VolumeJson> items =
         page.entries().stream()
-            .map(volume -> VolumeJson.of(volume, details, details.resyncs(volume.value())))
+            .map(
+                volume ->
+                    VolumeJson.of(
+                        volume, details, details.resyncs(volume.value()), Optional.empty()))
             .toList();
     Json.respond(exchange, 200, Json.TYPE, new Listing(items, page.nextToken()));
   }
@@ -276,7 +279,10 @@ public final class VolumesResource implements Resource {
 
   private VolumeJson json(Context exchange, Versioned<VolumeRecord> volume, List<Resync> resyncs) {
     return VolumeJson.of(
-        volume, new VolumeDetails(context, Scope.of(exchange), List.of(volume)), resyncs);
+        volume,
+        new VolumeDetails(context, Scope.of(exchange), List.of(volume)),
+        resyncs,
+        context.stats().fileSystemOf(volume.value()));
   }
 
   /** From the coordinator, if there may be any and it can be asked. */

@@ -17,9 +17,11 @@ import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.DiskView;
 import io.ashlar.cli.internal.view.ProgressLine;
+import io.ashlar.cli.internal.view.Terminal;
 import io.ashlar.cli.internal.view.View;
 import io.ashlar.model.ByteSizes;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -124,7 +126,10 @@ public final class DiskCommands {
       if (!diskClass.isEmpty()) { // controllers up to 0.2.0 refuse the field
         request.diskClass(diskClass);
       }
-      print(api.call(Operations.addDisk(node, request.build())), VIEW);
+      Disk added = api.call(Operations.addDisk(node, request.build()));
+      print(added, VIEW);
+      out().flush();
+      added.notes().orElse(List.of()).forEach(it -> notes().println(Terminal.printable(it)));
     }
   }
 
