@@ -1,5 +1,15 @@
 import type { Page } from "@playwright/test";
-import type { ClusterEvent, Node, Operation, Problem, Snapshot, Status, Trashed, Volume } from "../src/api/types";
+import type {
+  ClusterEvent,
+  Node,
+  Operation,
+  Problem,
+  Schemas,
+  Snapshot,
+  Status,
+  Trashed,
+  Volume,
+} from "../src/api/types";
 import { groupBy, sum } from "../src/model/listing";
 import { spaceOf } from "../src/model/nodes";
 import { displayName } from "../src/model/volumes";
@@ -161,6 +171,18 @@ export async function serveFakeApi(page: Page, size: number): Promise<void> {
     ...BACKUP_OBJECTS,
     "/cluster": { version: "0.2.0" },
     "/status": statusOf(nodes, volumes),
+    "/checklist": {
+      items: [
+        {
+          name: "backups",
+          result: "failed",
+          message: `Volumes without a backup from the last 48 hours: ${volumes.length}.`,
+          remedy: "Add a target, and give 'ashlar schedule set' its --target.",
+          volumes: volumes.map(({ id, name }) => ({ id, name })),
+        },
+        { name: "replicas", result: "passed", message: "", remedy: "", volumes: [] },
+      ],
+    } satisfies Schemas["Checklist"],
     "/operations": {
       total: sources.length,
       items: sources.map(

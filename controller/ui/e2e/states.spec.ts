@@ -190,3 +190,11 @@ test("the chosen theme survives a reload", async ({ page }) => {
   await page.reload();
   await expect(page.locator("html")).toHaveCSS("color-scheme", "dark");
 });
+
+test("the overview shows what the production checklist lacks, with the remedy", async ({ page }) => {
+  await serveFakeApi(page, 20);
+  await page.goto("/");
+  await expect(page.getByText("Volumes without a backup from the last 48 hours: 20.")).toBeVisible();
+  await expect(page.getByText("give 'ashlar schedule set' its --target")).toBeVisible();
+  await expect(page.getByText("Passed: replicas")).toBeVisible();
+});

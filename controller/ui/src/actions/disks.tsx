@@ -18,8 +18,8 @@ export function AddDisk({ node, diskClass, device }: { node: string; diskClass?:
       erase,
       diskClass: field("diskClass").trim() || undefined,
     };
-    await change("POST", path`/nodes/${node}/disks`, disk);
-    return `Added ${disk.path} to ${node}`;
+    const added = await change<Disk>("POST", path`/nodes/${node}/disks`, disk);
+    return [`Added ${disk.path} to ${node}`, added?.notes?.join(" ")].filter(Boolean).join(". ");
   };
   return (
     <ActionDialog

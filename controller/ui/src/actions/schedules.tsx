@@ -107,7 +107,7 @@ export function RetrySchedule({ name }: { name: string }) {
   };
   return (
     <ActionDialog title={`Retry ${name}`} verb="Retry" run={run}>
-      <p>The schedule takes the snapshots and backups that its last run missed.</p>
+      <p>The schedule takes the snapshots and backups that its last run missed, and repeats its failed drills.</p>
     </ActionDialog>
   );
 }

@@ -97,6 +97,12 @@ const ONCE = { refetchInterval: false, refetchOnWindowFocus: false, gcTime: 0, s
 const useOnce = <T>(url: string) => useQuery({ queryKey: [url], queryFn: () => get<T>(url), ...ONCE });
 
 export const useChecklist = () => useOnce<Schemas["Checklist"]>("/checklist");
+export const useChecklistPolled = () =>
+  useQuery({
+    queryKey: ["/checklist", "polled"],
+    queryFn: () => get<Schemas["Checklist"]>("/checklist"),
+    refetchInterval: 30_000,
+  });
 export const useRecoveryPlan = () => useOnce<Schemas["RecoveryPlan"]>("/recovery");
 
 /** Not polled: each request is audited, and keeps the backup mounted. */

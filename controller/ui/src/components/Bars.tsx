@@ -1,6 +1,6 @@
 import type { Replica } from "../api/types";
 import { byteRate, bytes, duration, percent, ratio } from "../model/format";
-import { type Space, spaceTone } from "../model/nodes";
+import { dataBytes, type Space, spaceParts } from "../model/nodes";
 import type { Tone } from "../model/tone";
 
 /** Decorative: the figures are always in the text beside it. */
@@ -18,16 +18,17 @@ export function Bar({ total, parts }: { total: number; parts: { value: number; t
 }
 
 export function SpaceBar({ space }: { space: Space }) {
-  const used = space.totalBytes - space.freeBytes;
+  const used = dataBytes(space);
   return (
     <div class="meter">
       <div class="spread">
         <span>
           {bytes(used)} of {bytes(space.totalBytes)}
+          {space.reservedBytes ? `, ${bytes(space.reservedBytes)} reserved` : ""}
         </span>
         {percent(used, space.totalBytes)}
       </div>
-      <Bar total={space.totalBytes} parts={[{ value: used, tone: spaceTone(space) }]} />
+      <Bar total={space.totalBytes} parts={spaceParts(space)} />
     </div>
   );
 }

@@ -1,6 +1,7 @@
 import { useDiagnosis } from "../api/queries";
 import type { Schemas } from "../api/types";
 import { byteRate, count, latency, ratio, sentence } from "../model/format";
+import { fileSystemFacts } from "../model/volumes";
 import { Card } from "./Page";
 
 function stages(seen: Schemas["Measurement"]): [string, string][] {
@@ -34,7 +35,7 @@ export function Diagnosis({ volume }: { volume: string }) {
     <Card title="Diagnosis" actions={button}>
       {!error && data && data.measurement.windowNanos > 0 && (
         <dl>
-          {stages(data.measurement).map(([label, value]) => (
+          {[...stages(data.measurement), ...fileSystemFacts(data.fileSystemUse)].map(([label, value]) => (
             <div key={label}>
               <dt>{label}</dt>
               <dd>{value}</dd>

@@ -6,11 +6,25 @@ import type { Condition, Tone } from "./tone";
 export interface Space {
   totalBytes: number;
   freeBytes: number;
+  /** For the index of future writes. Neither free nor data. */
+  reservedBytes?: number;
 }
+
+export const dataBytes = ({ totalBytes, freeBytes, reservedBytes = 0 }: Space) =>
+  totalBytes - freeBytes - reservedBytes;
+
+export const spaceParts = (space: Space): { value: number; tone: Tone }[] => [
+  { value: dataBytes(space), tone: spaceTone(space) },
+  { value: space.reservedBytes ?? 0, tone: "neutral" },
+];
 
 export function spaceOf(nodes: Node[]): Space {
   const pools = nodes.flatMap((node) => node.pools).filter((pool) => !pool.failed);
-  return { totalBytes: sum(pools, (pool) => pool.totalBytes), freeBytes: sum(pools, (pool) => pool.freeBytes) };
+  return {
+    totalBytes: sum(pools, (pool) => pool.totalBytes),
+    freeBytes: sum(pools, (pool) => pool.freeBytes),
+    reservedBytes: sum(pools, (pool) => pool.reservedBytes ?? 0),
+  };
 }
 
 /** The default thresholds of the pool alerts. */

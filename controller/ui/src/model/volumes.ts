@@ -1,5 +1,5 @@
-import type { Replica, Volume } from "../api/types";
-import { capitalize } from "./format";
+import type { Replica, Schemas, Volume } from "../api/types";
+import { bytes, capitalize, count } from "./format";
 import { sortBy } from "./listing";
 import type { Condition } from "./tone";
 
@@ -64,3 +64,12 @@ export function suggestName(source: Named, suffix: string): string {
 }
 
 export const timestamp = (now: Date) => now.toISOString().slice(0, 19).replace(/[-:]/g, "").replace("T", "-");
+
+/** How full a mounted file system is, as labels and values. */
+export function fileSystemFacts(use?: Schemas["FileSystemUse"]): [string, string][] {
+  if (!use) return [];
+  return [
+    ["Files", `${bytes(use.usedBytes)} of ${bytes(use.usedBytes + use.availableBytes)}`],
+    ["Inodes", `${count(use.usedInodes)} of ${count(use.usedInodes + use.freeInodes)}`],
+  ];
+}

@@ -2,6 +2,7 @@ import { useIo, useIsTenant, useNodes, useStatus } from "../api/queries";
 import type { Node, Status } from "../api/types";
 import { Badge } from "../components/Badge";
 import { Bar, SpaceBar } from "../components/Bars";
+import { Checklist } from "../components/Checklist";
 import { Health } from "../components/Health";
 import { IoCharts } from "../components/IoCharts";
 import { Loaded } from "../components/Loaded";
@@ -10,14 +11,14 @@ import { RecentEvents } from "../components/RecentEvents";
 import { VolumeLink } from "../components/VolumeCells";
 import { byteRate, bytes, compact, count, percent, ratio } from "../model/format";
 import { sortBy } from "../model/listing";
-import { nodeCondition, spaceOf, spaceTone } from "../model/nodes";
+import { dataBytes, nodeCondition, spaceOf, spaceParts } from "../model/nodes";
 import { href } from "../model/route";
 import { stateRank, volumeCondition } from "../model/volumes";
 
 const ROWS = 6;
 
 function ClusterTotals({ status: { nodes, capacity } }: { status: Status }) {
-  const used = capacity.totalBytes - capacity.freeBytes;
+  const used = dataBytes(capacity);
   const classes = capacity.classes ?? [];
   const down = nodes.total - nodes.reachable;
   return (
@@ -33,9 +34,10 @@ function ClusterTotals({ status: { nodes, capacity } }: { status: Status }) {
         <a href={href("what-if")}>What if one fails?</a>
       </Stat>
       <Stat title="Used" value={bytes(used)} unit={`of ${bytes(capacity.totalBytes)}`}>
-        <Bar total={capacity.totalBytes} parts={[{ value: used, tone: spaceTone(capacity) }]} />
+        <Bar total={capacity.totalBytes} parts={spaceParts(capacity)} />
         {bytes(capacity.freeBytes)} free
         {classes.length > 1 && ` (${classes.map((each) => `${each.name}: ${bytes(each.freeBytes)}`).join(", ")})`}
+        {capacity.reservedBytes ? `, ${bytes(capacity.reservedBytes)} reserved` : ""}
       </Stat>
       <Stat title="Provisioned" value={bytes(capacity.provisionedBytes)}>
         <Bar total={capacity.totalBytes} parts={[{ value: capacity.provisionedBytes, tone: "neutral" }]} />
@@ -148,6 +150,7 @@ export function Overview() {
           <>
             <Health status={status} />
             <Totals status={status} />
+            {!tenant && status.volumes.total > 0 && <Checklist />}
           </>
         )}
       </Loaded>

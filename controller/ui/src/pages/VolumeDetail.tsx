@@ -17,7 +17,7 @@ import { ReplicaMap } from "../components/ReplicaMap";
 import { Timeline } from "../components/Timeline";
 import { bytes, capitalize, sentence } from "../model/format";
 import { href } from "../model/route";
-import { diskClassOf, displayName, salvageNodes, volumeCondition } from "../model/volumes";
+import { diskClassOf, displayName, fileSystemFacts, salvageNodes, volumeCondition } from "../model/volumes";
 
 function Details({ volume }: { volume: Volume }) {
   const size = (value?: number) => (value === undefined ? "Unknown" : bytes(value));
@@ -31,6 +31,7 @@ function Details({ volume }: { volume: Volume }) {
       [volume.link.flattening ? "Flattening from" : "Linked to"]: <code>{volume.link.source}</code>,
     }),
     "File system": volume.fileSystem === "none" ? "Raw block" : volume.fileSystem,
+    ...Object.fromEntries(fileSystemFacts(volume.fileSystemUse)),
     ...(volume.share && {
       "NFS server": volume.share.serving ? volume.node : "Not running",
       "NFS clients": volume.share.clients.join(", ") || "None",

@@ -1,30 +1,30 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.model.FeatureLevel;
-import io.ashlar.controller.internal.status.MetadataStatus;
-import java.util.Optional;
-import java.util.Map;
-import io.ashlar.controller.internal.volume.SizeRange;
-import io.ashlar.controller.internal.volume.VolumeRequest;
-import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.telemetry.NodeStats;
-import io.ashlar.controller.internal.volume.VolumeLookup;
-import io.ashlar.controller.internal.status.StatusService;
-import io.ashlar.controller.internal.status.ChecklistService;
-import io.ashlar.controller.internal.status.Checklist;
-import io.ashlar.controller.backup.Targets;
-import io.ashlar.controller.state.backup.ScheduleSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.internal.status.Checklist;
+import io.ashlar.controller.internal.status.ChecklistService;
+import io.ashlar.controller.internal.status.MetadataStatus;
+import io.ashlar.controller.internal.status.StatusService;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeLookup;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.store.ClusterStore.Collection;
+import io.ashlar.controller.telemetry.NodeStats;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

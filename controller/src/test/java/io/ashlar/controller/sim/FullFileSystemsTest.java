@@ -1,16 +1,14 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.controller.internal.attachment.AttachRequest;
-import io.ashlar.controller.internal.volume.SizeRange;
-import io.ashlar.controller.internal.volume.VolumeRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.control.v1.Disk;
-import io.ashlar.control.v1.HostShortage;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.internal.FileSystemFigures;
 import io.ashlar.control.v1.internal.MeasureReply;
 import io.ashlar.control.v1.internal.MeasureRequest;
+import io.ashlar.controller.internal.attachment.AttachRequest;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;

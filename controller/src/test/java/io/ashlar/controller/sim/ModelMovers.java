@@ -1,6 +1,5 @@
 package io.ashlar.controller.sim;
 
-import io.grpc.Status;
 import com.google.protobuf.Message;
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.DecideReply;
@@ -24,6 +23,7 @@ import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.grpc.Channel;
+import io.grpc.Status;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

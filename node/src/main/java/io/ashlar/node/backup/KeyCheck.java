@@ -59,7 +59,7 @@ record KeyCheck(Repository repository, List<Keyring> keyrings, Consumer<String> 
     throw BackupException.permanent(
         "backup %s of volume %s needs the wrapping key %s, which the kit does not provide%s: write"
             + " the kit again. If that key is neither a cluster key nor a target's, name it with"
- + " --key-secret",
+            + " --key-secret",
         backup.name(), backup.volume().name(), key.wrappedBy(), outage);
   }
 

@@ -1,12 +1,10 @@
 package io.ashlar.node.csi;
 
-import io.grpc.Status;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.csi.v1.NodePublishVolumeRequest;
 import io.ashlar.csi.v1.NodeUnpublishVolumeRequest;
 import io.ashlar.keys.KeyException;
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.attach.DeviceState;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.csi.RefusedException.Kind;
@@ -17,6 +15,7 @@ import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
 import io.ashlar.node.mount.PathState;
 import io.ashlar.sys.DeviceNodes;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,15 +1,9 @@
 package io.ashlar.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
-import static org.mockito.Mockito.doReturn;
-import static org.mockito.Mockito.mock;
 
 import io.ashlar.model.VolumeId;
-import io.ashlar.protocol.CoordinatorMachine;
-import io.ashlar.runtime.VolumeCoordinator;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What a scrape tells of. */

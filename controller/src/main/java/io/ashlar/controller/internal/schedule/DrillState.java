@@ -1,12 +1,12 @@
 package io.ashlar.controller.internal.schedule;
 
-import java.util.regex.Pattern;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.state.backup.internal.Drill;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -73,7 +73,8 @@ public record DrillState(
    */
   public Optional<BackupRecord> repeatable() {
     BackupRecord newest = backups.getFirst();
-    boolean failed = newest.drill().filter(it -> NOT_CARRIED_OUT.matcher(it.problem()).find()).isPresent();
+    boolean failed =
+        newest.drill().filter(it -> NOT_CARRIED_OUT.matcher(it.problem()).find()).isPresent();
     return failed && newest.good() && !newest.busy() && !running()
         ? Optional.of(newest)
         : Optional.empty();

@@ -57,11 +57,13 @@ final class BackupFindings {
                     remedies::of),
                 damaged(backups, remedies),
                 drills(
-                    drills,
-                    DrillState::failure,
-                    FindingCode.DRILL_FAILED,
-                    "Volumes whose last restore drill failed",
-                    "Fix the cause; the next backup is drilled again. The last proven backup is kept.").map(it -> it.offering(BackupRemedies.ofFailedDrills(drills))),
+                        drills,
+                        DrillState::failure,
+                        FindingCode.DRILL_FAILED,
+                        "Volumes whose last restore drill failed",
+                        "Fix the cause; the next backup is drilled again. The last proven backup is"
+                            + " kept.")
+                    .map(it -> it.offering(BackupRemedies.ofFailedDrills(drills))),
                 drills(
                     drills,
                     it ->

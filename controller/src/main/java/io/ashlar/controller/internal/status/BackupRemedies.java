@@ -1,7 +1,7 @@
 package io.ashlar.controller.internal.status;
 
-import io.ashlar.controller.internal.schedule.DrillState;
 import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.internal.schedule.DrillState;
 import io.ashlar.controller.internal.schedule.ScheduleRunner;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;

@@ -344,7 +344,9 @@ public enum FindingCode {
       "Unless it is starting, check its log and its agent port.",
       "troubleshooting.md#a-volume-is-unverified"),
   RESTORE_FAILED(
-      "A restore failed.", "Fix the cause that `ashlar backup restores` gives, or delete the volume.", "restore.md"),
+      "A restore failed.",
+      "Fix the cause that `ashlar backup restores` gives, or delete the volume.",
+      "restore.md"),
   RESTORE_STALLED(
       "A restore keeps being interrupted.",
       "Fix the cause that `ashlar backup restores` gives; it then continues.",

@@ -77,7 +77,7 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
       mixinStandardHelpOptions = true,
       description =
           "Repeats a last run that had a problem, for the snapshots and backups that it missed, and"
- + " the drills that have failed.")
+              + " the drills that have failed.")
   static final class Retry extends ObjectVerb {
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
