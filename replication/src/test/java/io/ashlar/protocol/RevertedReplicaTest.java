@@ -11,6 +11,8 @@ import io.ashlar.wire.Message.Renew;
 import io.ashlar.wire.Message.Seal;
 import io.ashlar.wire.internal.Sweep;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replicas that went back in time (I40), and those that have more than the served one (I41). */
 final class RevertedReplicaTest {
@@ -154,9 +156,12 @@ final class RevertedReplicaTest {
     assertThat(second.heard(Renew.class)).isEmpty();
   }
 
-  @Test
-  void anUnacknowledgedWriteDoesNotKeepAReturningReplicaOut() {
-    second.durable = OLD;
+  /** The second case has synced only the start of an epoch that the first never heard of. */
+  @ParameterizedTest
+  @CsvSource({"1, 10", "2, 0"})
+  void anUnacknowledgedWriteDoesNotKeepAReturningReplicaOut(int epoch, int sequence) {
+    second.durable = Version.of(epoch, sequence);
+    second.highest = Version.of(epoch, 90);
     second.keepBack(Sweep.Begin.class);
     serveWithoutTheSecond();
     assertThat(cluster.membership().durable().departures()).isEmpty();

@@ -36,11 +36,14 @@ public record Durability(
       @StoredAs("diverged") boolean diverged) {
 
     /**
-     * The highest version alone may be an unacknowledged write, and the durable one alone may only
-     * mark the start of an epoch.
+     * The highest version counts only below the durable one, since it may be an unacknowledged
+     * write. The durable one counts only if it is a write, and not just the start of an epoch.
      */
     public boolean isExceededBy(long highest, long durableVersion) {
-      return Math.min(highest, durableVersion) > ceiling;
+      if (highest < durableVersion) {
+        return highest > ceiling;
+      }
+      return Version.sequence(durableVersion) > 0 && durableVersion > ceiling;
     }
   }
 
