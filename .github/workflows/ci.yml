@@ -17,7 +17,6 @@ jobs:
       - run: .ci/as-root .ci/run
         env:
           ASHLAR_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
-          ASHLAR_TURN: ${{ github.run_number }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with: {name: logs, path: target/*-logs}

@@ -19,6 +19,8 @@ final class VerifyTest {
     tree.copy(".ci/run", "deploy/dev/verify", "deploy/dev/lib/background");
     tree.copy("deploy/dev/lib/tiers", "deploy/dev/lib/schedule", "deploy/dev/lib/affected");
     tree.fake("deploy/dev/prepare", "true");
+    tree.fake("deploy/dev/build", "true");
+    tree.fake("deploy/dev/lib/prefetch", "true");
     tree.fake("deploy/dev/lib/privileges", "true");
     tree.fake("deploy/dev/lib/times", "store ~200\nspace 200");
     tree.fake("deploy/dev/lib/affected.map", "");
@@ -96,18 +98,21 @@ final class VerifyTest {
   }
 
   @Test
-  void ciRunsThePlantedBugsAndTheShareBeforeAffectedChecksThatFit() throws Exception {
+  void ciLeavesOutThePlantedBugsAndTheRotation() throws Exception {
     commitWithMap();
-    assertThat(ran("ASHLAR_SHARE=4 ASHLAR_BASE=HEAD .ci/run"))
-        .endsWith("faults short", "new small");
-    assertThat(ran("ASHLAR_SHARE=4 .ci/run"))
-        .startsWith("build short", "planted small")
-        .endsWith("new small");
+    assertThat(ran(".ci/run"))
+        .containsExactly("build short", "demo short", "faults short")
+        .isEqualTo(ran("ASHLAR_BASE=HEAD .ci/run"));
+  }
+
+  @Test
+  void ciRunsARequestedShareBeforeAffectedChecksThatFit() throws Exception {
+    commitWithMap();
     tree.fake("gc/Collector.java", "");
     for (String base : List.of("HEAD", "0000000")) {
       assertThat(tree.run("ASHLAR_SHARE=4 ASHLAR_BASE=" + base + " .ci/run"))
-          .containsSubsequence("nightly run: 25-store", "ran planted", "ran new", "ran space")
-          .endsWith("6 passed, 0 failed\nexit 0");
+          .containsSubsequence("nightly run: 25-store 30-planted", "ran new", "ran space")
+          .endsWith("5 passed, 0 failed\nexit 0");
     }
   }
 
@@ -115,17 +120,66 @@ final class VerifyTest {
   void ciRunsSimulatorsBesideTheUnitTestsAndReportsTheirFailures() throws Exception {
     tree.fake("sanity-tests/checks/10-build", "cat meeting");
     tree.fake(
-        "sanity-tests/checks/30-planted", "echo at priority $(nice) >meeting; echo missed; false");
+        "sanity-tests/checks/20-simulation", "echo at priority $(nice) >meeting; echo lost; false");
 
     assertThat(tree.run("mkfifo meeting; .ci/run"))
         .containsSubsequence(
-            "at priority 19", "PASS 10-build", "missed", "FAIL 30-planted", "ran demo")
-        .endsWith("1 failed: 30-planted\nexit 1");
+            "at priority 19", "PASS 10-build", "lost", "FAIL 20-simulation", "ran demo")
+        .endsWith("1 failed: 20-simulation\nexit 1");
+  }
+
+  @Test
+  void ciRunsErrorProneFromTheBuildUntilAfterTheUnitTests() throws Exception {
+    tree.fake("deploy/dev/build", "cat started");
+    tree.fake("sanity-tests/checks/10-build", "echo warning >tested");
+    tree.fake("sanity-tests/checks/08-java-static", "echo beside >started; cat tested; false");
+
+    assertThat(tree.run("mkfifo started tested; .ci/run"))
+        .containsSubsequence(
+            "beside", "PASS 10-build", "warning", "FAIL 08-java-static", "ran demo")
+        .endsWith("1 failed: 08-java-static\nexit 1");
+  }
+
+  @Test
+  void ciFillsTheCachesFromTheBuildUntilTheFirstDaemon() throws Exception {
+    tree.fake("deploy/dev/build", "cat started");
+    tree.fake("sanity-tests/checks/10-build", "echo fetched >tested");
+    tree.fake("deploy/dev/lib/prefetch", "echo beside >started; cat tested; false");
+
+    assertThat(tree.run("mkfifo started tested; .ci/run"))
+        .containsSubsequence("beside", "PASS 10-build", "fetched", "prefetch failed", "ran demo")
+        .endsWith("3 passed, 0 failed\nexit 0");
+  }
+
+  @Test
+  void ciBuildsThePackagesFirstAndOnlyForLifecycle() throws Exception {
+    tree.fake("sanity-tests/checks/73-faults", "echo ran faults from:$ASHLAR_PACKAGES");
+    tree.fake("sanity-tests/checks/80-lifecycle", "echo ran lifecycle from:$ASHLAR_PACKAGES");
+    tree.fake("deploy/package/build", "echo ran packaging");
+    assertThat(ran(".ci/run"))
+        .startsWith("packaging", "build short")
+        .endsWith("faults from:", "lifecycle from:target/package");
+    assertThat(ran("ASHLAR_PACKAGES=mine .ci/run"))
+        .startsWith("build short")
+        .endsWith("lifecycle from:mine");
+
+    tree.fake("deploy/package/build", "false");
+    assertThat(ran(".ci/run")).endsWith("lifecycle from:");
+  }
+
+  @Test
+  void aFailedBuildEndsCiAndItsBackgroundJobs() throws Exception {
+    tree.fake("deploy/dev/build", "cat started; false");
+    tree.fake("deploy/dev/lib/prefetch", "exec flock held sh -c 'echo >started; sleep 600'");
+
+    assertThat(tree.run("mkfifo started; .ci/run; echo status $?; flock -w 30 held true"))
+        .doesNotContain("ran build")
+        .endsWith("the build failed, so no check ran\nstatus 1\nexit 0");
   }
 
   @Test
   void aCheckThatCanNeverFitFailsTheSelection() throws Exception {
-    tree.fake("deploy/dev/lib/times", "new 2100");
+    tree.fake("deploy/dev/lib/times", "new 2400");
     assertThat(tree.run(".ci/run"))
         .contains("79-new can never fit")
         .doesNotContain("ran ")
