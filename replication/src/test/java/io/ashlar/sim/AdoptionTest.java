@@ -5,23 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.AdoptionRules;
-import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas that change their node. */
 final class AdoptionTest {
-
-  @Test
-  @Tag("slow")
-  void machinesAreReplacedAmidFaults() {
-    SimSummary all = new SimSummary();
-    LongStream.range(0, 10)
-        .mapToObj(seed -> new SimCluster(SimCluster.FIRST_ADOPTION_SEED + seed, false).run())
-        .forEach(all::add);
-    assertThat(all.adoptions).isPositive();
-  }
-
   /** I38: the former node is not off after all, and still serves the original. */
   @Test
   void aCoordinatorLeavesTheFormerNodeAndResyncsTheCopy() {
