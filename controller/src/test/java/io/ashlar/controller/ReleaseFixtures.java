@@ -31,6 +31,10 @@ record ReleaseFixtures(Path directory) {
     return hasLevel3() && !directory.endsWith("94c827a4");
   }
 
+  boolean hasLevel5() {
+    return hasLevel4() && !directory.endsWith("d3f74c57");
+  }
+
   byte[] database() throws IOException {
     return gunzip("cluster.db.gz");
   }

@@ -23,6 +23,9 @@ import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.state.backup.internal.MirrorRecord;
+import io.ashlar.controller.state.internal.RecordedDisks;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.embedded.EmbeddedStore;
@@ -139,6 +142,10 @@ final class ReleasedRecordsTest {
       assertLevel4Records(store, volumes);
       volumes.keySet().removeAll(List.of("linked", "pair-a", "pair-b", "encrypted-deferred"));
     }
+    if (release.hasLevel5()) {
+      assertLevel5Records(store, volumes);
+      volumes.keySet().removeAll(List.of("successor", "mirrored"));
+    }
     if (release.hasLevel2()) {
       assertThat(pending.rollbackUnstarted()).contains(true);
     }
@@ -243,10 +250,38 @@ final class ReleasedRecordsTest {
         .allMatch(it -> it.manifest().lineage().isPresent());
   }
 
+  private static void assertLevel5Records(ClusterStore store, Map<String, VolumeRecord> volumes)
+      throws IOException {
+    assertThat(VolumeHistory.formerNames(volumes.get("successor"))).containsExactly("predecessor");
+    assertThat(
+            read(store, Collection.MIRRORS, "incoming", MirrorRecord.class)
+                .held()
+                .orElseThrow()
+                .members())
+        .extracting(MirrorRecord.Member::volume)
+        .containsExactly(volumes.get("mirrored").id());
+    assertThat(read(store, Collection.MIRRORS, "outgoing", MirrorRecord.class).phase())
+        .isEqualTo(MirrorRecord.Phase.PRIMARY);
+    assertThat(
+            read(store, Collection.NODES, "node1", NodeRecord.class).disks().orElseThrow().disks())
+        .extracting(RecordedDisks.Disk::pool)
+        .containsExactlyInAnyOrder("default", "default", "fast");
+    assertThat(readAll(store, Collection.BACKUPS, BackupRecord.class))
+        .anyMatch(it -> it.copies().contains("copy"))
+        .anyMatch(it -> !it.notes().isEmpty());
+  }
+
+  private int backupCount() {
+    if (release.hasLevel5()) {
+      return 16;
+    }
+    return release.hasLevel4() ? 13 : release.hasLevel3() ? 10 : 8;
+  }
+
   private void assertBackupRecords(ClusterStore store) throws IOException {
     List<BackupRecord> records = readAll(store, Collection.BACKUPS, BackupRecord.class);
     assertThat(records)
-        .hasSize(release.hasLevel4() ? 13 : release.hasLevel3() ? 10 : 8)
+        .hasSize(backupCount())
         .allMatch(backup -> backup.phase() == BackupRecord.Phase.READY);
     Map<String, Manifest> backups =
         records.stream()

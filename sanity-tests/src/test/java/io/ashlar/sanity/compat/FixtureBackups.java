@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.testing.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -13,6 +14,7 @@ import java.util.Map;
 record FixtureBackups(FixtureCluster cluster, String target) {
   static final String TARGET = "archive";
   static final String ENCRYPTED_TARGET = "private";
+  static final String COPY_TARGET = "copy";
 
   /** The reference file with the encrypted target's wrapping key. */
   static final String KEY_FILE = "target-key";
@@ -22,22 +24,44 @@ record FixtureBackups(FixtureCluster cluster, String target) {
   }
 
   static List<FixtureBackups> all(FixtureCluster cluster, Release release) {
-    if (release.hasLevel4()) {
-      return List.of(new FixtureBackups(cluster), new FixtureBackups(cluster, ENCRYPTED_TARGET));
+    List<FixtureBackups> all = new ArrayList<>();
+    if (release.hasLevel2()) {
+      all.add(new FixtureBackups(cluster));
     }
-    return release.hasLevel2() ? List.of(new FixtureBackups(cluster)) : List.of();
+    if (release.hasLevel4()) {
+      all.add(new FixtureBackups(cluster, ENCRYPTED_TARGET));
+    }
+    if (release.hasLevel5()) {
+      all.add(new FixtureBackups(cluster, COPY_TARGET));
+    }
+    return all;
   }
 
   /** In the node's directory. */
   String repository() {
-    return target.equals(TARGET) ? "repository" : "encrypted-repository";
+    return switch (target) {
+      case ENCRYPTED_TARGET -> "encrypted-repository";
+      case COPY_TARGET -> "copied-repository";
+      default -> "repository";
+    };
+  }
+
+  Path directory() {
+    return cluster.machines().folder(FixtureCluster.NODE).resolve(repository());
   }
 
   void createRepository() throws Exception {
-    Files.createSymbolicLink(
-        cluster.machines().folder("node2").resolve(repository()),
-        Files.createDirectory(
-            cluster.machines().folder(FixtureCluster.NODE).resolve(repository())));
+    Files.createDirectory(directory());
+    shareAndAddTarget();
+  }
+
+  void createCopyOf(FixtureBackups original) throws Exception {
+    FixtureCluster.run("cp", "-a", original.directory(), directory());
+    shareAndAddTarget();
+  }
+
+  private void shareAndAddTarget() throws Exception {
+    Files.createSymbolicLink(cluster.machines().folder("node2").resolve(repository()), directory());
     addTarget();
   }
 
@@ -47,15 +71,18 @@ record FixtureBackups(FixtureCluster cluster, String target) {
     cluster.call(
         "PUT",
         "/backup-targets/" + target,
-        target.equals(TARGET)
-            ? Map.of("url", url)
-            : Map.of(
-                "url",
-                url,
-                "encrypted",
-                true,
-                "keySecret",
-                "/proc/self/cwd/../expected/" + KEY_FILE));
+        switch (target) {
+          case ENCRYPTED_TARGET ->
+              Map.of(
+                  "url",
+                  url,
+                  "encrypted",
+                  true,
+                  "keySecret",
+                  "/proc/self/cwd/../expected/" + KEY_FILE);
+          case COPY_TARGET -> Map.of("url", url, "readOnly", true);
+          default -> Map.of("url", url);
+        });
     awaitTarget();
   }
 

@@ -9,6 +9,7 @@ import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,12 +34,13 @@ record FixtureCluster(DevCluster machines, Path tree, Path directory) implements
   private static final long COMMAND_SECONDS = 300;
   private static final Map<String, String> SECRETS = Map.of("encryption-key", KEY);
 
-  static FixtureCluster create(Path tree, Path directory) throws IOException, InterruptedException {
+  static FixtureCluster create(Path tree, Path directory, int nodes)
+      throws IOException, InterruptedException {
     return new FixtureCluster(
         DevCluster.up(
             Release.checkout(),
             directory,
-            2,
+            nodes,
             "--tls",
             "--disk-size",
             "1G",
@@ -75,12 +77,17 @@ record FixtureCluster(DevCluster machines, Path tree, Path directory) implements
 
   /** The CLI's nouns whose listings are archived. */
   static List<String> listedKinds(Release release) {
-    if (release.hasLevel3()) {
-      return List.of("volume", "snapshot", "node", "backup", "backup target", "schedule", "trash");
+    List<String> kinds = new ArrayList<>(List.of("volume", "snapshot", "node"));
+    if (release.hasLevel2()) {
+      kinds.addAll(List.of("backup", "backup target", "schedule"));
     }
-    return release.hasLevel2()
-        ? List.of("volume", "snapshot", "node", "backup", "backup target", "schedule")
-        : List.of("volume", "snapshot", "node");
+    if (release.hasLevel3()) {
+      kinds.add("trash");
+    }
+    if (release.hasLevel5()) {
+      kinds.add("mirror");
+    }
+    return kinds;
   }
 
   /** The archived disk files. */
@@ -153,6 +160,10 @@ record FixtureCluster(DevCluster machines, Path tree, Path directory) implements
 
   JsonNode get(String path) throws IOException, InterruptedException {
     return call("GET", path, Map.of());
+  }
+
+  void awaitFeatureLevel(int level) throws Exception {
+    Eventually.await(() -> get("/cluster").path("featureLevel").asInt() == level);
   }
 
   /** Runs "ashlar disk" against the node. */

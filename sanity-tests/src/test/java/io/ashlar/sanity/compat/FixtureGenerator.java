@@ -38,7 +38,7 @@ final class FixtureGenerator {
   @Test
   @Order(1)
   void storedData() throws Exception {
-    try (FixtureCluster cluster = FixtureCluster.create(tree, work.resolve("c"))) {
+    try (FixtureCluster cluster = FixtureCluster.create(tree, work.resolve("c"), 2)) {
       new FixtureWorkload(cluster).populate(release);
       for (String kind : FixtureCluster.listedKinds(release)) {
         Files.writeString(cluster.listingFile(kind), cluster.list(kind));

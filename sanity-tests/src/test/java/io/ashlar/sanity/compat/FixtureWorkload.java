@@ -36,8 +36,7 @@ final class FixtureWorkload {
 
   void populate(Release release) throws Exception {
     if (release.hasLevel2()) {
-      Eventually.await(
-          () -> cluster.get("/cluster").path("featureLevel").asInt() == release.featureLevel());
+      cluster.awaitFeatureLevel(release.featureLevel());
     }
     Files.createDirectories(cluster.expected(""));
     // The state directory stores this path. It is relative to the daemon, so the archive can move.
@@ -60,6 +59,9 @@ final class FixtureWorkload {
     }
     if (release.hasLevel4()) {
       new Level4Workload(cluster, this).populate();
+    }
+    if (release.hasLevel5()) {
+      new Level5Workload(cluster, this).populate();
     }
     // Leaves an outdated replica, a replica tombstone and an unfinished change in the records.
     cluster.machines().act("poweroff", "node2");

@@ -87,6 +87,9 @@ record LiveFacts(FixtureCluster cluster, Release release) {
     if (release.hasLevel2()) {
       awaitBackupMetrics();
     }
+    if (release.hasLevel5()) {
+      Eventually.await(() -> cluster.metrics("controller").contains("ashlar_mirror_primary{"));
+    }
     Set<String> facts = new TreeSet<>();
     addMetrics(facts, "controller ", cluster.metrics("controller"));
     addMetrics(facts, "node ", cluster.metrics(NODE));

@@ -11,7 +11,8 @@ public enum Release {
   V0_1_0("92c968b", 1),
   V0_2_0("ec534e11", 2),
   V0_3_0("94c827a4", 3),
-  V0_4_0("d3f74c57", 4);
+  V0_4_0("d3f74c57", 4),
+  V0_5_0("5a8fae9a", 5);
 
   private static final long BUILD_SECONDS = 1800;
 
@@ -69,6 +70,11 @@ public enum Release {
   /** Whether it has encrypted targets, linked clones and the other features of level 4. */
   boolean hasLevel4() {
     return featureLevel >= 4;
+  }
+
+  /** Whether it has mirrors, history notes and the other features of level 5. */
+  boolean hasLevel5() {
+    return featureLevel >= 5;
   }
 
   /** The release's source tree, built on first use. */

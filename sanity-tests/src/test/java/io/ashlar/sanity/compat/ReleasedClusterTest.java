@@ -44,7 +44,7 @@ final class ReleasedClusterTest {
    * heartbeats. Their type stays.
    */
   private static final Set<String> VOLATILE =
-      Set.of("revision", "message", "version", "freeBytes", "totalBytes", "path");
+      Set.of("revision", "message", "version", "freeBytes", "totalBytes", "path", "lagSeconds");
 
   /** These take no ordinary attachment. */
   private static final Set<String> TESTED_SEPARATELY =
@@ -52,7 +52,8 @@ final class ReleasedClusterTest {
           Level2Workload.STANDBY,
           Level3Workload.TRASHED,
           Level3Workload.DEMOTED,
-          Level3Workload.MULTI_ATTACHED);
+          Level3Workload.MULTI_ATTACHED,
+          Level5Workload.MIRRORED);
 
   private static FixtureCluster cluster;
   private static FixtureBackups backups;
@@ -246,6 +247,16 @@ final class ReleasedClusterTest {
     for (String name : List.of(Level3Workload.TRASHED, Level3Workload.DEMOTED)) {
       cluster.assertHolds(cluster.volume(name), name);
     }
+  }
+
+  @Order(Integer.MAX_VALUE - 1)
+  @Test
+  void mirrorFailsOverToTheInstantThatItHolds() throws Exception {
+    assumeTrue(release.hasLevel5());
+    String mirror = "/mirrors/" + Level5Workload.STANDBY_MIRROR;
+    cluster.call("POST", mirror + "/promote", Map.of("now", true));
+    backups.awaitState(mirror, "primary");
+    cluster.assertHolds(cluster.volume(Level5Workload.MIRRORED), Level5Workload.MIRRORED);
   }
 
   private static void assertRestores(JsonNode backup, String image) throws Exception {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.model.FeatureLevel;
-import io.ashlar.testing.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,9 +35,8 @@ final class ReleasedRecoveryTest {
   void recoversVolumesSnapshotsAndBackups(Release release) throws Exception {
     try (FixtureCluster cluster =
         FixtureCluster.restore(
-            withoutController(release), Release.checkout(), work.resolve("recovery"))) {
-      Eventually.await(
-          () -> cluster.get("/cluster").path("featureLevel").asInt() == FeatureLevel.SUPPORTED);
+            withoutController(release), Release.checkout(), work.resolve("recovery-" + release))) {
+      cluster.awaitFeatureLevel(FeatureLevel.SUPPORTED);
       FixtureBackups backups = new FixtureBackups(cluster);
       for (FixtureBackups repository : FixtureBackups.all(cluster, release)) {
         repository.addTarget();

@@ -3,6 +3,7 @@ package io.ashlar.sanity.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.sanity.compat.Release;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ final class FluxTest extends FluxScenario {
 
     minio.client(
         "mirror",
-        releaseWithImage("94c827a4").resolve("deploy/helm/ashlar").toString(),
+        releaseWithImage(Release.latest().toString()).resolve("deploy/helm/ashlar").toString(),
         "s3/charts/previous");
     minio.client(
         "mirror", kube.top().resolve("deploy/helm/ashlar").toString(), "s3/charts/current");
