@@ -280,7 +280,7 @@ final class SoakTest {
     return kinds;
   }
 
-  private static String property(String name) {
+  static String property(String name) {
     String value = System.getProperty("soak." + name);
     assertThat(value).as("soak.%s, which deploy/dev/soak sets", name).isNotNull();
     return value;

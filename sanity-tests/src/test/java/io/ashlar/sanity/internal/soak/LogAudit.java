@@ -64,6 +64,11 @@ public record LogAudit(FaultTimeline faults) {
         .toList();
   }
 
+  /** For a run in which any event or exit can have a cause: the first sign of a bug. */
+  public static Optional<String> bugs(String machine, List<String> log) {
+    return log.stream().filter(BUG.asPredicate()).findFirst().map(it -> machine + " logged " + it);
+  }
+
   /** Such a volume gets its last replica later, perhaps when no fault is in progress. */
   private Optional<String> createdDegradedAfterFault(String line) {
     Matcher entry = ENTRY.matcher(line);
