@@ -1,5 +1,6 @@
 package io.ashlar.sanity.compat;
 
+import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,13 +24,20 @@ final class CommandFacts {
 
   private CommandFacts() {}
 
-  static Set<String> of(ProductClasses product) throws ClassNotFoundException {
+  static Set<String> of(ProductClasses product) throws ReflectiveOperationException {
     Set<String> facts = new TreeSet<>();
     for (Map.Entry<String, String> parser : PARSERS.entrySet()) {
       // An older release may lack the program.
       if (product.getResource(parser.getValue().replace('.', '/') + ".class") != null) {
         facts.addAll(
             describe(parser.getKey(), new CommandLine(product.loadClass(parser.getValue()))));
+      }
+    }
+    // The CLI adds some options to its annotated commands when it starts.
+    for (Method factory : product.loadClass(PARSERS.get("ashlar")).getDeclaredMethods()) {
+      if (factory.getName().equals("commandLine") && factory.getParameterCount() == 0) {
+        factory.setAccessible(true);
+        facts.addAll(describe("ashlar", (CommandLine) factory.invoke(null)));
       }
     }
     return facts;
