@@ -128,7 +128,7 @@ final class MishapSoakTest {
     takeImages(mishap);
     writeEverywhere();
     Map<String, List<String>> holders = holders();
-    exceptWhatNoRecordShows(mishap, holders);
+    exceptWhatNoRecordShows(mishap, strike, holders);
     Thread.sleep(REPORT_DELAY);
 
     if (strike.isPresent()) {
@@ -219,9 +219,16 @@ final class MishapSoakTest {
     }
   }
 
-  /** A replica that goes back in time together with the store looks current (guarantees.md). */
-  private void exceptWhatNoRecordShows(Mishap mishap, Map<String, List<String>> holders) {
-    if (!mishap.changes().containsKey(Part.STORE)) {
+  /**
+   * A reverted replica can look current if the store or the controller fails too (guarantees.md).
+   */
+  private void exceptWhatNoRecordShows(
+      Mishap mishap, Optional<Strike> strike, Map<String, List<String>> holders) {
+    boolean controllerFails =
+        strike.isPresent()
+            && !strike.get().machine.isNode()
+            && EnumSet.of(Fault.KILLED, Fault.SWITCHED_OFF).contains(strike.get().fault);
+    if (!mishap.changes().containsKey(Part.STORE) && !controllerFails) {
       return;
     }
     List<String> reverted = mishap.machinesWith(Part.DISKS, Change.REVERTED);
