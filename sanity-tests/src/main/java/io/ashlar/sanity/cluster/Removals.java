@@ -1,7 +1,5 @@
 package io.ashlar.sanity.cluster;
 
-import static io.ashlar.sanity.cluster.Report.say;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashMap;
@@ -43,7 +41,7 @@ public final class Removals {
   }
 
   /**
-   * Looks at what was logged since the last look, and says it.
+   * Looks at what was logged since the last look.
    *
    * @param reason what the step did to the members
    * @param required removals that the step cannot do without
@@ -60,20 +58,14 @@ public final class Removals {
       throw new IOException("members were removed for no reason: " + unexplained);
     }
     if (!seen.containsAll(required)) {
-      throw new IOException("members should have been removed: " + required + ", seen " + seen);
-    }
-    if (!seen.isEmpty()) {
-      say("   members removed, since " + reason + ": " + String.join(", ", texts(seen)));
+      throw new IOException(
+          "members should have been removed, since " + reason + ": " + required + ", seen " + seen);
     }
   }
 
   /** After a step that takes nobody away. */
   public void none() throws IOException {
     during("nothing happened", Set.of(), Set.of());
-  }
-
-  private static List<String> texts(Set<Removal> removals) {
-    return removals.stream().map(Removal::toString).toList();
   }
 
   private Set<Removal> takeNew() throws IOException {

@@ -48,7 +48,7 @@ public final class DemoMain {
     long started = System.nanoTime();
     String[] options = loopback ? new String[] {"--loopback"} : new String[0];
     DevCluster cluster = DevCluster.up(top, folder, NODES.size(), options);
-    say(line("a controller and %d nodes are up", NODES.size()) + after(started));
+    say(line("A controller and %d nodes are up", NODES.size()) + after(started));
     if (keep) {
       demonstrate(cluster);
       leaveVolume(cluster);
@@ -60,14 +60,16 @@ public final class DemoMain {
   }
 
   private void demonstrate(DevCluster cluster) throws IOException, InterruptedException {
+    Narrator narrator = new Narrator();
     try {
       if (loopback) {
-        new LoopbackDemo(cluster).run();
+        new LoopbackDemo(cluster, narrator).run();
       } else {
         Removals removals = new Removals(cluster, NODES);
-        new Story(cluster, removals).tell();
-        new RemoteStory(cluster, removals).tell();
+        new MountedDemo(cluster, removals, narrator).run();
+        new RemoteDemo(cluster, removals, narrator).run();
       }
+      narrator.summarize();
     } finally {
       cluster.keepLogs(top.resolve("target/demo-logs"));
     }
@@ -80,11 +82,11 @@ public final class DemoMain {
     volume.attach(node);
     if (loopback) {
       volume.stage(node);
-      say("the volume 'data' is exported at " + cluster.nbd(node, volume.id()));
+      say("The volume 'data' is exported at " + cluster.nbd(node, volume.id()));
     } else {
       volume.mount(node);
       Path link = Files.createSymbolicLink(folder.resolve("data"), volume.target(node));
-      say("the volume 'data' is mounted on " + node + " at " + link);
+      say("The volume 'data' is mounted on " + node + " at " + link);
     }
   }
 }

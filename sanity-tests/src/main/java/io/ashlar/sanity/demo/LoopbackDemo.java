@@ -1,7 +1,6 @@
 package io.ashlar.sanity.demo;
 
-import static io.ashlar.sanity.cluster.Report.after;
-import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.cluster.Report.secondsSince;
 
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
@@ -18,11 +17,13 @@ final class LoopbackDemo {
   private static final List<String> NODES = List.of("node1", "node2", "node3");
 
   private final DevCluster cluster;
+  private final Narrator narrator;
   private final CsiVolume volume;
   private final byte[][] acknowledged = new byte[SIZE_MIB][MIB];
   private final Random random = new Random();
 
-  LoopbackDemo(DevCluster cluster) throws InterruptedException {
+  LoopbackDemo(DevCluster cluster, Narrator narrator) throws InterruptedException {
+    this.narrator = narrator;
     this.cluster = cluster;
     volume =
         CsiVolume.create(cluster, "demo", (long) SIZE_MIB * MIB, NODES.size() - 1, CsiVolume.BLOCK);
@@ -38,15 +39,20 @@ final class LoopbackDemo {
   }
 
   private void replicate() throws IOException, InterruptedException {
-    long started = System.nanoTime();
+    narrator.begin(
+        "A volume with three replicas", "An application on node1 writes and flushes random data.");
     volume.attach("node1");
     volume.stage("node1");
     write("node1", SIZE_MIB);
     verifyReplicas("node1");
-    say("a) node1 wrote " + SIZE_MIB + " MiB, and all three replicas hold them" + after(started));
+    narrator.applicationSaw("%d MiB acknowledged, and every replica has them", SIZE_MIB);
   }
 
   private void failOver() throws IOException, InterruptedException {
+    narrator.begin(
+        "The application's node dies",
+        "node1 is killed after more writes. The controller fences it, and the application restarts"
+            + " on node2.");
     write("node1", SIZE_MIB / 2);
     long started = System.nanoTime();
     cluster.act("poweroff", "node1");
@@ -54,15 +60,21 @@ final class LoopbackDemo {
     volume.attach("node2");
     volume.stage("node2");
     verify("node2", volume.id());
-    say("b) node1 was killed and fenced; node2 reads every acknowledged write" + after(started));
+    narrator.applicationSaw(
+        "every acknowledged write, %.1f s after the crash", secondsSince(started));
   }
 
   private void resync() throws IOException, InterruptedException {
+    narrator.begin(
+        "The dead node returns",
+        "The application writes on node2. Then node1 starts, and its replica resyncs what it has"
+            + " missed.");
     write("node2", SIZE_MIB / 4);
     long started = System.nanoTime();
     cluster.act("start", "node1");
     verifyReplicas("node2");
-    say("c) node1 is back and has resynced what node2 wrote meanwhile" + after(started));
+    narrator.applicationSaw(
+        "no error; all replicas had its data after %.1f s", secondsSince(started));
   }
 
   private void write(String node, int mebibytes) throws IOException {

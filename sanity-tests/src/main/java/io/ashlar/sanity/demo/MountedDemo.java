@@ -1,8 +1,5 @@
 package io.ashlar.sanity.demo;
 
-import static io.ashlar.sanity.cluster.Report.after;
-import static io.ashlar.sanity.cluster.Report.line;
-import static io.ashlar.sanity.cluster.Report.say;
 import static io.ashlar.sanity.cluster.Report.secondsSince;
 
 import io.ashlar.sanity.cluster.Copies;
@@ -12,46 +9,53 @@ import io.ashlar.sanity.cluster.Load;
 import io.ashlar.sanity.cluster.Removals;
 import io.ashlar.sanity.cluster.Removals.Removal;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
 /**
- * The main job: one volume with three copies under a load, while a replica's node, the consumer's
- * daemon and the consumer's link fail, one after the other; then the proof that nothing is lost and
- * nothing is there that must not be.
+ * One mounted volume with three replicas, under a load that checks every write, while a replica's
+ * node, the attached node's daemon and its network fail one after the other.
  */
-final class Story {
+final class MountedDemo {
   private static final int COPIES = 3;
   private static final long SIZE_BYTES = 256L << 20;
-  private static final long STANDSTILL_SECONDS = 60;
+  private static final long STALL_SECONDS_MAX = 60;
+
+  /** What docs/reference/guarantees.md gives for a restart of the daemon. */
+  private static final double USUAL_RESTART_SECONDS = 2;
+
   private static final String OLD = "node1";
   private static final String NEW = "node2";
   private static final String REPLICA = "node3";
 
-  /** What the node that is cut off wants; nobody records it any more. */
-  private static final Set<Removal> LAST_WISHES =
+  /** The evictions that the fenced node attempts. They no longer reach the record. */
+  private static final Set<Removal> REFUSED_EVICTIONS =
       Set.of(new Removal(OLD, NEW), new Removal(OLD, REPLICA));
 
   private final DevCluster cluster;
   private final Removals removals;
+  private final Narrator narrator;
   private CsiVolume volume;
   private Copies copies;
   private Load load;
   private String checksum;
 
-  Story(DevCluster cluster, Removals removals) {
+  MountedDemo(DevCluster cluster, Removals removals, Narrator narrator) {
+    this.narrator = narrator;
     this.cluster = cluster;
     this.removals = removals;
   }
 
-  void tell() throws IOException, InterruptedException {
+  void run() throws IOException, InterruptedException {
     provision();
     replicaNodeDies();
     consumerDaemonDies();
     consumerIsCutOff();
     compare();
-    moveInOrder();
+    moveAsPlanned();
     volume.detach(OLD);
     volume.delete();
     removals.none();
@@ -68,17 +72,20 @@ final class Story {
   }
 
   private void provision() throws IOException, InterruptedException {
+    narrator.begin(
+        "A volume with three replicas",
+        "It is mounted as ext4 on node1, where an application writes and syncs numbered records.");
     long started = System.nanoTime();
     volume = CsiVolume.create(cluster, "demo", SIZE_BYTES, COPIES - 1, CsiVolume.EXT4);
     copies = new Copies(cluster, volume.id());
     volume.attach(OLD);
     volume.mount(OLD);
-    say("volume " + volume.id() + " is mounted as ext4 on " + OLD + after(started));
+    narrator.applicationSaw("a file system, %.1f s after it asked for one", secondsSince(started));
     var _ =
         inVolume(OLD, "head -c 33554432 /dev/urandom > a && head -c 4097 /dev/urandom > b && sync");
     checksum = checksums(OLD);
     load = Load.start(cluster, OLD, loadFile(OLD), 0);
-    load.await(50, STANDSTILL_SECONDS);
+    load.await(50, STALL_SECONDS_MAX);
     load.takeLongestGapSeconds();
     removals.none();
   }
@@ -92,52 +99,77 @@ final class Story {
   }
 
   private void replicaNodeDies() throws IOException, InterruptedException {
+    narrator.begin(
+        "A replica's node loses power",
+        "node3 is powered off. Writes wait until node1 evicts its replica from the in-sync set.");
     cluster.act("poweroff", REPLICA);
-    load.await(200, STANDSTILL_SECONDS);
-    double stall = load.takeLongestGapSeconds();
+    load.await(200, STALL_SECONDS_MAX);
+    reportStall();
+    narrator.note("Another 96 MiB are written, and then node3 starts again.");
     var _ = inVolume(OLD, "head -c 100663296 /dev/urandom > c && sync");
     long started = System.nanoTime();
     cluster.act("start", REPLICA);
     Copies.Resync resync = copies.awaitInSync(OLD, COPIES);
-    say(
-        line(
-            "a) %s, which holds a copy, was switched off: stall %.2f s; in sync %.1f s after its"
-                + " return, resync of %s",
-            REPLICA, stall, secondsSince(started), resync));
+    narrator.note(
+        "Its replica is in sync after %.1f s. The resync copied only what it had missed: %s.",
+        secondsSince(started), resync);
     removals.during("it was off", Set.of(new Removal(OLD, REPLICA)), Set.of());
     load.takeLongestGapSeconds();
   }
 
-  private void consumerDaemonDies() throws IOException, InterruptedException {
-    cluster.act("kill", OLD);
-    load.await(200, STANDSTILL_SECONDS);
+  private double reportStall() throws IOException {
     double stall = load.takeLongestGapSeconds();
     require(load.errors() == 0, "the load saw an error: " + load.lastError());
-    say(line("b) the daemon of %s was killed: stall %.2f s, no error", OLD, stall));
+    narrator.applicationSaw("a stall of %.1f s, and no error", stall);
+    return stall;
+  }
+
+  private void consumerDaemonDies() throws IOException, InterruptedException {
+    narrator.begin(
+        "The node daemon crashes",
+        "The daemon on node1 gets SIGKILL. The device holder keeps the mount until it has"
+            + " restarted.");
+    cluster.act("kill", OLD);
+    load.await(200, STALL_SECONDS_MAX);
+    if (reportStall() > USUAL_RESTART_SECONDS) {
+      OperatingSystemMXBean machine = ManagementFactory.getOperatingSystemMXBean();
+      narrator.note(
+          "The stall is the start of a JVM. An installed node takes 1 to 2 s, with its start-up"
+              + " cache and%nidle cores. The demo records no such cache, and this machine has a"
+              + " load of %.1f on %d cores.",
+          machine.getSystemLoadAverage(), machine.getAvailableProcessors());
+    }
     var _ = copies.awaitInSync(OLD, COPIES);
     removals.none();
   }
 
   private void consumerIsCutOff() throws IOException, InterruptedException {
+    narrator.begin(
+        "The application's node is cut off",
+        "node1 loses its network. The controller fences it, and the application restarts on"
+            + " node2.");
     try (Load cutOff = load) {
       long cutAt = System.nanoTime();
       cluster.act("cut", OLD);
       volume.detach(OLD);
       final double fenced = secondsSince(cutAt);
-      long publishAt = System.nanoTime();
       volume.attach(NEW);
       volume.mount(NEW);
       long seen = Load.check(cluster, NEW, loadFile(NEW));
       long promised = cutOff.last();
       require(seen >= promised, "record " + promised + " was acknowledged, " + seen + " is there");
       load = Load.start(cluster, NEW, loadFile(NEW), seen + 1);
-      load.await(1, STANDSTILL_SECONDS);
-      say(
-          line(
-              "c) %s was cut off: fenced after %.1f s, I/O on %s %.1f s after the publish call,"
-                  + " %.1f s after the cut",
-              OLD, fenced, NEW, secondsSince(publishAt), secondsSince(cutAt)));
-      removals.during("it was cut off", Set.of(new Removal(NEW, OLD)), LAST_WISHES);
+      load.await(1, STALL_SECONDS_MAX);
+      narrator.applicationSaw(
+          "every synced record, and wrote again %.1f s after the cut", secondsSince(cutAt));
+      narrator.note(
+          "Fencing took %.1f s of that. Kubernetes would first need time to notice the loss.",
+          fenced);
+      removals.during("it was cut off", Set.of(new Removal(NEW, OLD)), REFUSED_EVICTIONS);
+      narrator.begin(
+          "The fenced node returns",
+          "node1 gets its network back, and the application's old instance there still tries to"
+              + " write.");
       cluster.act("heal", OLD);
       oldWriterFails(cutOff, seen);
     }
@@ -150,29 +182,30 @@ final class Story {
    */
   private void oldWriterFails(Load cutOff, long seen) throws IOException, InterruptedException {
     long started = System.nanoTime();
-    long until = started + STANDSTILL_SECONDS * 1_000_000_000L;
+    long until = started + STALL_SECONDS_MAX * 1_000_000_000L;
     while (cutOff.errors() == 0 && System.nanoTime() < until) {
       Thread.sleep(100);
     }
     require(cutOff.errors() > 0, "the writer on the old node got no error");
     require(cutOff.last() <= seen, "record " + cutOff.last() + " was acknowledged after the fence");
     require(seen <= cutOff.last() + 1, "the old node wrote " + seen + " past " + cutOff.last());
-    say(
-        "   the writer there got errors; nothing was acknowledged to it after the fence"
-            + after(started));
+    narrator.applicationSaw("errors in the old instance, which could not write after the fence");
   }
 
   private void awaitHealed(long started) throws IOException, InterruptedException {
     Copies.Resync resync = copies.awaitInSync(NEW, COPIES);
-    say(
-        line("d) the link of %s is back: all copies in sync again, resync of %s", OLD, resync)
-            + after(started));
-    removals.during("it did not know that it was fenced", Set.of(), LAST_WISHES);
+    narrator.note(
+        "The replica on node1 is in sync after %.1f s. Its resync copied %s.",
+        secondsSince(started), resync);
+    removals.during("it did not know that it was fenced", Set.of(), REFUSED_EVICTIONS);
     volume.unmount(OLD);
-    load.await(50, STANDSTILL_SECONDS);
+    load.await(50, STALL_SECONDS_MAX);
   }
 
   private void compare() throws IOException, InterruptedException {
+    narrator.begin(
+        "Verification",
+        "The application reads everything back, and the three replicas are compared.");
     long acknowledged = load.last();
     load.close();
     String after = checksums(NEW);
@@ -183,25 +216,24 @@ final class Story {
     Copies.awaitSampleAfter(System.nanoTime());
     var _ = copies.awaitInSync(NEW, COPIES);
     copies.requireIdentical(List.of(OLD, NEW, REPLICA));
-    say(line("%d records and all files are as written; the three copies are identical", there));
+    narrator.applicationSaw(
+        "its data intact after %d synced writes, on identical replicas", there + 1);
   }
 
-  /** As when Kubernetes drains a node: nobody has to be fenced, and no lease has to run out. */
-  private void moveInOrder() throws IOException, InterruptedException {
+  /** As when Kubernetes drains a node: no fence is needed, and no lease has to expire. */
+  private void moveAsPlanned() throws IOException, InterruptedException {
+    narrator.begin(
+        "A planned move", "As in a drain, the volume is unmounted on node2 and mounted on node1.");
     volume.mount(NEW);
     var _ = inVolume(NEW, "echo here > where && sync where");
     long stopped = System.nanoTime();
     volume.unmount(NEW);
     volume.detach(NEW);
-    long publishAt = System.nanoTime();
     volume.attach(OLD);
     volume.mount(OLD);
     var _ = inVolume(OLD, "grep -q here where && echo there > where && sync where");
-    say(
-        line(
-            "e) moved in order to %s: written there %.2f s after the publish call, %.2f s after the"
-                + " order to unmount it on %s",
-            OLD, secondsSince(publishAt), secondsSince(stopped), NEW));
+    narrator.applicationSaw(
+        "a pause of %.1f s between its last write and its next", secondsSince(stopped));
     volume.unmount(OLD);
   }
 }

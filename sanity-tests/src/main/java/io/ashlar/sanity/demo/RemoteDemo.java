@@ -1,8 +1,5 @@
 package io.ashlar.sanity.demo;
 
-import static io.ashlar.sanity.cluster.Report.after;
-import static io.ashlar.sanity.cluster.Report.say;
-
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
@@ -10,21 +7,25 @@ import io.ashlar.sanity.cluster.Removals;
 import java.io.IOException;
 import java.util.List;
 
-/** A volume whose consumer runs on a node that holds no copy of it. */
-final class RemoteStory {
+/** A volume whose consumer runs on a node that holds no replica of it. */
+final class RemoteDemo {
   private static final long SIZE_BYTES = 64L << 20;
   private static final List<String> NODES = List.of("node1", "node2", "node3");
 
   private final DevCluster cluster;
   private final Removals removals;
+  private final Narrator narrator;
 
-  RemoteStory(DevCluster cluster, Removals removals) {
+  RemoteDemo(DevCluster cluster, Removals removals, Narrator narrator) {
+    this.narrator = narrator;
     this.cluster = cluster;
     this.removals = removals;
   }
 
-  void tell() throws IOException, InterruptedException {
-    long started = System.nanoTime();
+  void run() throws IOException, InterruptedException {
+    narrator.begin(
+        "A node without a replica",
+        "A second volume has two replicas, and is used on the third node, over the network.");
     CsiVolume volume = CsiVolume.create(cluster, "remote", SIZE_BYTES, 1, CsiVolume.EXT4);
     String consumer = withoutCopy(new Copies(cluster, volume.id()));
     volume.attach(consumer);
@@ -41,7 +42,7 @@ final class RemoteStory {
     volume.unmount(consumer);
     volume.detach(consumer);
     volume.delete();
-    say("f) a volume was used on " + consumer + ", which holds no copy of it" + after(started));
+    narrator.applicationSaw("the file that it wrote, after a remount on %s", consumer);
     removals.none();
   }
 
