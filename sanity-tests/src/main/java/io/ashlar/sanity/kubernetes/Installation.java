@@ -40,13 +40,23 @@ final class Installation {
         "ashlar",
         tree.resolve("deploy/helm/ashlar").toString(),
         "--set",
-        "node.tag=" + tag + "$(NODE_NAME)",
+        "node.tag=" + tag + "$(NODE_NAME)" + frontEnd(tree),
         "--set",
         Stream.concat(Stream.of("pool.fileSize=6G"), Stream.of(values))
             .collect(Collectors.joining(",")));
     awaitReady();
     readySeconds = (System.nanoTime() - start) / 1e9;
     say(line("  ready %.1f s after helm install", readySeconds));
+  }
+
+  /**
+   * An NBD or ublk device would outlive a node that is a set of namespaces, and its users would
+   * hang. The first release has only FUSE, and no such value.
+   */
+  private String frontEnd(Path tree) throws IOException {
+    boolean hasValue =
+        Files.readString(tree.resolve("deploy/helm/ashlar/values.yaml")).contains("frontEnd:");
+    return kube.hasMachines() && hasValue ? ",node.frontEnd=fuse" : "";
   }
 
   /** How long everything took to come up on this machine; 0 if it was here already. */

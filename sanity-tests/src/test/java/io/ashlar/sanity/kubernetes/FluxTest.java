@@ -102,7 +102,7 @@ final class FluxTest extends FluxScenario {
           chart:
             spec: {chart: ./%s, sourceRef: {kind: Bucket, name: charts, namespace: flux-system}}
           values:
-            node: {tag: "flux-$(NODE_NAME)"}
+            node: {tag: "flux-$(NODE_NAME)", frontEnd: fuse}
             pool: {fileSize: 6G}
             featureLevelSoak: 10s
         """

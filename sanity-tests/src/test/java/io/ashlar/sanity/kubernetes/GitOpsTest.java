@@ -127,6 +127,7 @@ final class GitOpsTest extends KubernetesScenario {
             patch: |
               - {op: replace, path: /spec/template/spec/containers/0/args/%d, value: "--tag=%s"}
               - {op: replace, path: /spec/template/spec/containers/0/args/%d, value: "--disk-size=6G"}
+              - {op: add, path: /spec/template/spec/containers/0/args/-, value: "--front-end=fuse"}
         """
             .formatted(
                 folder.relativize(kube.top().resolve("deploy/examples/kustomize")),
@@ -154,7 +155,7 @@ final class GitOpsTest extends KubernetesScenario {
             "ashlar",
             kube.top() + "/deploy/helm/ashlar",
             "--namespace=ashlar",
-            "--set=pool.fileSize=6G,podLabels.sync=second,node.tag=" + tag,
+            "--set=pool.fileSize=6G,podLabels.sync=second,node.frontEnd=fuse,node.tag=" + tag,
             "--set-string=storageClass.parameters.ashlar\\.io/encryption=true");
     return Files.writeString(folder.resolve("rendered.yaml"), yaml).toString();
   }
