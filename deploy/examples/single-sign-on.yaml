@@ -10,6 +10,7 @@ data:
     client_id = "kubernetes"
     redirect_url = "https://ashlar.example.com/oauth2/callback"
     code_challenge_method = "S256"
+    # For Entra ID, remove "groups".
     scope = "openid email profile groups offline_access"
     # A user without rights in Kubernetes sees nothing.
     email_domains = ["*"]

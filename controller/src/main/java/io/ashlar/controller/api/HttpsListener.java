@@ -18,6 +18,9 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /** The API's network port, with its certificate and its sources of users. */
 final class HttpsListener implements AutoCloseable {
+  /** A single sign-on proxy forwards its cookies, which hold three tokens of several KB each. */
+  private static final int HEADER_BYTES_MAX = 64 << 10;
+
   private final ApiServer.Remote options;
   private final Optional<Supplier<CertificateAuthority>> signer;
   private final SslContextFactory.Server tls = new SslContextFactory.Server();
@@ -48,7 +51,10 @@ final class HttpsListener implements AutoCloseable {
             config -> {
               // The Kubernetes service proxy sends a Host that no certificate of ours names.
               config.jetty.modifyHttpConfiguration(
-                  http -> http.addCustomizer(new SecureRequestCustomizer(false)));
+                  http -> {
+                    http.addCustomizer(new SecureRequestCustomizer(false));
+                    http.setRequestHeaderSize(HEADER_BYTES_MAX);
+                  });
               router.configure(config, exchange -> Session.authenticate(exchange, authenticators));
             });
   }

@@ -109,6 +109,18 @@ final class ApiAccessTest {
   }
 
   @Test
+  void theCookiesOfASignOnProxyFit() throws Exception {
+    URI nodes =
+        URI.create("https://localhost:%d/api/v1/nodes".formatted(cluster.controller().apiPort()));
+    HttpRequest request =
+        HttpRequest.newBuilder(nodes)
+            .header("Authorization", "Bearer " + TOKEN)
+            .header("Cookie", "_oauth2_proxy=" + "c".repeat(30_000))
+            .build();
+    assertThat(client.send(request, BodyHandlers.ofString()).statusCode()).isEqualTo(200);
+  }
+
+  @Test
   void anotherTokenCountsAsSoonAsItsFileIsThere() throws Exception {
     String next = TOKEN.replace('0', 'f');
     Files.writeString(tokenFile, next);
