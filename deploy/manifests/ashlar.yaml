@@ -1831,7 +1831,7 @@ metadata:
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
-    - {name: api, port: 7436, targetPort: api}
+    - {name: api, port: 7436, targetPort: api, appProtocol: https}
 ---
 # Source: ashlar/templates/controller.yaml
 # Where nodes find a first controller; it tells them of the others.
@@ -1893,6 +1893,8 @@ spec:
         app.kubernetes.io/name: ashlar
         app.kubernetes.io/version: 0.6.0
         ashlar.io/supported-feature-level: "6"
+      annotations:
+        cluster-autoscaler.kubernetes.io/enable-ds-eviction: "false"
     spec:
       serviceAccountName: ashlar-device-holder
       automountServiceAccountToken: false
@@ -1968,6 +1970,8 @@ spec:
         app.kubernetes.io/name: ashlar
         app.kubernetes.io/version: 0.6.0
         ashlar.io/supported-feature-level: "6"
+      annotations:
+        cluster-autoscaler.kubernetes.io/enable-ds-eviction: "false"
     spec:
       serviceAccountName: ashlar-nfs-gateway
       automountServiceAccountToken: false
@@ -2066,6 +2070,8 @@ spec:
         app.kubernetes.io/name: ashlar
         app.kubernetes.io/version: 0.6.0
         ashlar.io/supported-feature-level: "6"
+      annotations:
+        cluster-autoscaler.kubernetes.io/enable-ds-eviction: "false"
     spec:
       serviceAccountName: ashlar-node
       automountServiceAccountToken: false
@@ -2512,6 +2518,7 @@ spec:
 ---
 # Source: ashlar/templates/drain-guard.yaml
 # The controller runs this pod on every node with replicas, and removes it when the node can be drained safely.
+# It is also the placeholder of a pool claim that waits for a node.
 apiVersion: v1
 kind: PodTemplate
 metadata:
@@ -2692,14 +2699,14 @@ spec:
   variables:
     - {name: subject, expression: "oldObject == null ? object : oldObject"}
   validations:
+    - expression: 'request.operation != "UPDATE" || [object, oldObject].all(pod, pod.metadata.?annotations.orValue({}).all(key, (key == "cluster-autoscaler.kubernetes.io/enable-ds-eviction" && request.namespace == "ashlar") || object.metadata.?annotations[?key] == oldObject.metadata.?annotations[?key]))'
+      message: the Ashlar controller may not change metadata.annotations
     - expression: 'request.operation != "DELETE" || oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))'
       message: the Ashlar controller may delete only pods that use a claim
     - expression: 'request.operation != "UPDATE" || [object, oldObject].all(pod, pod.metadata.?labels.orValue({}).all(key, key in ["ashlar.io/post-snapshot-due", "pod-template-generation"] || object.metadata.?labels[?key] == oldObject.metadata.?labels[?key]))'
       message: the Ashlar controller may change only its own labels of a pod
     - expression: request.operation != "UPDATE" || object.?spec == oldObject.?spec
       message: the Ashlar controller may not change spec
-    - expression: request.operation != "UPDATE" || object.?metadata.?annotations == oldObject.?metadata.?annotations
-      message: the Ashlar controller may not change metadata.annotations
     - expression: request.operation != "UPDATE" || object.?metadata.?ownerReferences == oldObject.?metadata.?ownerReferences
       message: the Ashlar controller may not change metadata.ownerReferences
     - expression: request.operation != "UPDATE" || object.?metadata.?finalizers == oldObject.?metadata.?finalizers
@@ -2981,8 +2988,8 @@ spec:
     - {name: pod, expression: object.spec.template.spec}
   validations:
     - expression: >-
-        (object == null ? oldObject : object).metadata.name.startsWith("ashlar-drain-guard-")
-      message: the Ashlar controller may manage only drain guards
+        (object == null ? oldObject : object).metadata.name.matches("^ashlar-(drain-guard|placeholder)-")
+      message: the Ashlar controller may manage only drain guards and placeholders
     - expression: >-
         object == null || (
           !has(variables.pod.volumes) && !has(variables.pod.initContainers) &&
@@ -3073,7 +3080,8 @@ spec:
       reason: Forbidden
 ---
 # Source: ashlar/templates/upgrade-rbac.yaml
-# This namespace has privileged pods, so the right to patch pods is narrowed to that label.
+# This namespace has privileged pods, so the right to patch pods is narrowed to that label, and to the annotation
+# that keeps Cluster Autoscaler from evicting them.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -3100,10 +3108,12 @@ spec:
   validations:
     - expression: >-
         object.spec == oldObject.spec &&
-        object.metadata.?annotations == oldObject.metadata.?annotations &&
+        [object, oldObject].all(pod, pod.metadata.?annotations.orValue({}).all(key,
+        key == "cluster-autoscaler.kubernetes.io/enable-ds-eviction" ||
+        object.metadata.?annotations[?key] == oldObject.metadata.?annotations[?key])) &&
         variables.before.all(key, key in variables.after) &&
         variables.after.all(key, key == "pod-template-generation" || variables.before[?key] == variables.after[?key])
-      message: the Ashlar controller may change only the label pod-template-generation of a pod
+      message: the Ashlar controller may change only the label pod-template-generation and the annotation enable-ds-eviction of a pod
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1

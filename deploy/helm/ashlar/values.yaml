@@ -5,7 +5,8 @@ image:
   name: ashlar.io/ashlar:0.6.0
   pullPolicy: IfNotPresent
   # The architectures that the image has: amd64, arm64 or both. Ashlar runs only on such nodes.
-  architectures: [amd64]
+  # Empty: amd64, or arm64 if Helm finds only such nodes.
+  architectures: []
 # Names of Secrets for a registry that wants a login.
 imagePullSecrets: []
 
@@ -34,6 +35,8 @@ controller:
   api:
     secret: ""
     port: 7436
+    # For the Service ashlar-api, where Traefik and GKE read their settings.
+    serviceAnnotations: {}
   # Enough for about 2,000 volumes. See "Controller sizing" in docs/reference/limits.md.
   heap: 160m
   resources:
@@ -115,7 +118,7 @@ node:
   balanceRate: 64M
   # The most space in stateDir that backups use to read scattered blocks in disk order; "0" turns that off.
   backupScratch: 16G
-  # Marks the loop devices of an installation; $(NODE_NAME) may be part of it. Nodes that share a kernel need different ones.
+  # Marks a node's loop devices; $(NODE_NAME) may be part of it. The default gets a hash of the node's name.
   tag: ashlar
   # Kernel interface of new volume devices: auto, ublk, nbd or fuse. See docs/reference/kernels.md.
   frontEnd: auto
@@ -165,6 +168,9 @@ pool:
   # /dev/disk/by-id/nvme-Amazon_EC2_NVMe_Instance_Storage_.*, so that it cannot match another driver's blank volume. Blank
   # matches are formatted at a node's first start with the filter. A node without any is compute-only.
   deviceFilter: ""
+  # Once for each filter, also format the whole disks that hold only random bytes, as new encrypted EBS volumes do.
+  # Encrypted data without a header looks the same, and would be destroyed.
+  formatRandomDevices: false
   # Instead of a file or devices: raw block claims of another driver, one for each storage node. A claim follows to the
   # node that replaces its own. See docs/guides/cloud-disks.md.
   claimTemplate:
@@ -174,6 +180,8 @@ pool:
     # Raising it grows the claims and the pools.
     size: 100Gi
     volumeAttributesClassName: ""
+    # Labels that a node needs to get a claim.
+    nodeSelector: {}
   # Rules that give blank disks a class; the first match wins, and other disks are in the class "default". They select no
   # disk: deviceFilter or "ashlar disk add" does. A disk keeps its class. A rule has a name and at least one condition:
   # - {name: fast, path: /dev/nvme.*}

@@ -11,7 +11,10 @@ ashlar.io/supported-feature-level: {{ index .Chart.Annotations "ashlar.io/suppor
 {{- $own := set (include "ashlar.labels" .root | fromYaml) "app.kubernetes.io/component" .component }}
 {{- $values := .values | default dict -}}
 labels: {{- toYaml (mergeOverwrite dict (.root.Values.podLabels | default dict) ($values.podLabels | default dict) $own) | nindent 2 }}
-{{- with mergeOverwrite dict (.root.Values.podAnnotations | default dict) ($values.podAnnotations | default dict) }}
+{{- /* Cluster Autoscaler would evict these together with the pods that still use their volumes. */}}
+{{- $serving := has .component (list "node" "device-holder" "nfs-gateway" "pool-claim") }}
+{{- $defaults := ternary (dict "cluster-autoscaler.kubernetes.io/enable-ds-eviction" "false") dict $serving }}
+{{- with mergeOverwrite $defaults (.root.Values.podAnnotations | default dict) ($values.podAnnotations | default dict) }}
 annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
@@ -23,11 +26,18 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 
 {{- /* Keeps a pod off the nodes that cannot run the image, and off virtual nodes, where it would stay pending. */}}
 {{- define "ashlar.nodeAffinity" -}}
+{{- if not .Values.image.architectures }}
+{{- $found := list }}
+{{- range (lookup "v1" "Node" "" "").items }}
+{{- $found = append $found (dig "metadata" "labels" "kubernetes.io/arch" "" .) }}
+{{- end }}
+{{- $_ := set .Values.image "architectures" (and (has "arm64" $found) (not (has "amd64" $found)) | ternary "arm64" "amd64" | list) }}
+{{- end -}}
 nodeAffinity:
   requiredDuringSchedulingIgnoredDuringExecution:
     nodeSelectorTerms:
       - matchExpressions:
-          - {key: kubernetes.io/arch, operator: In, values: {{ .Values.image.architectures | default (list "amd64") | toJson }}}
+          - {key: kubernetes.io/arch, operator: In, values: {{ .Values.image.architectures | toJson }}}
           - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
           - {key: type, operator: NotIn, values: [virtual-kubelet]}
 {{- end }}

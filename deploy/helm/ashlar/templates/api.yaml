@@ -5,10 +5,13 @@ metadata:
   name: ashlar-api
   namespace: {{ .Release.Namespace }}
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  {{- with .Values.controller.api.serviceAnnotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
-    - {name: api, port: {{ .Values.controller.api.port }}, targetPort: api}
+    - {name: api, port: {{ .Values.controller.api.port }}, targetPort: api, appProtocol: https}
 {{- range $role, $verbs := dict "viewer" "get" "admin" "get, update" "tenant" "" }}
 ---
 # Grant this with a ClusterRoleBinding.

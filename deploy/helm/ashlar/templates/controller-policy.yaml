@@ -35,8 +35,14 @@ claims:
 pods:
   rules:
     - {apiGroups: [""], resources: [pods], operations: [UPDATE, DELETE]}
-  unchanged: [spec, metadata.annotations, metadata.ownerReferences, metadata.finalizers]
+  unchanged: [spec, metadata.ownerReferences, metadata.finalizers]
   validations:
+    - expression: >-
+        request.operation != "UPDATE" ||
+        [object, oldObject].all(pod, pod.metadata.?annotations.orValue({}).all(key,
+        (key == "cluster-autoscaler.kubernetes.io/enable-ds-eviction" && request.namespace == {{ quote .Release.Namespace }}) ||
+        object.metadata.?annotations[?key] == oldObject.metadata.?annotations[?key]))
+      message: the Ashlar controller may not change metadata.annotations
     - expression: >-
         request.operation != "DELETE" ||
         oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))
@@ -64,6 +70,15 @@ nodes:
     - expression: >-
         object.?status.?volumesInUse.orValue([]).filter(v, !v.startsWith("kubernetes.io/csi/csi.ashlar.io^")) ==
         oldObject.?status.?volumesInUse.orValue([]).filter(v, !v.startsWith("kubernetes.io/csi/csi.ashlar.io^"))
+        {{- if (.Values.pool.claimTemplate).storageClassName }}
+        {{- /* The volume of a pool claim cannot be told from others, so: one at a time, and only of a node that is going away. */}}
+        || (oldObject.metadata.?labels[?"ashlar.io/pool-claim"].hasValue() &&
+        size(object.?status.?volumesInUse.orValue([])) + 1 == size(oldObject.?status.?volumesInUse.orValue([])) &&
+        object.?status.?volumesInUse.orValue([]).all(v, v in oldObject.status.volumesInUse) &&
+        (oldObject.?spec.?unschedulable.orValue(false) ||
+        oldObject.?spec.?taints.orValue([]).exists(t, t.key == "ToBeDeletedByClusterAutoscaler" || t.key.startsWith("karpenter.sh/disrupt")) ||
+        !oldObject.?status.?conditions.orValue([]).exists(c, c.type == "Ready" && c.status == "True")))
+        {{- end }}
       message: the Ashlar controller may release only its own volumes from a node
 snapshots:
   rules:

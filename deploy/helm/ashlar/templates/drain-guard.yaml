@@ -20,6 +20,7 @@ preemptionPolicy: Never
 description: For Ashlar's drain guards only.
 ---
 # The controller runs this pod on every node with replicas, and removes it when the node can be drained safely.
+# It is also the placeholder of a pool claim that waits for a node.
 apiVersion: v1
 kind: PodTemplate
 metadata:
@@ -123,8 +124,8 @@ spec:
     - {name: pod, expression: object.spec.template.spec}
   validations:
     - expression: >-
-        (object == null ? oldObject : object).metadata.name.startsWith("ashlar-drain-guard-")
-      message: the Ashlar controller may manage only drain guards
+        (object == null ? oldObject : object).metadata.name.matches("^ashlar-(drain-guard|placeholder)-")
+      message: the Ashlar controller may manage only drain guards and placeholders
     - expression: >-
         object == null || (
           !has(variables.pod.volumes) && !has(variables.pod.initContainers) &&

@@ -47,6 +47,9 @@ spec:
             - --pool-claims={{ .Values.node.runDir }}/claims
             {{- else if .Values.pool.deviceFilter }}
             - --device-filter={{ .Values.pool.deviceFilter }}
+            {{- if .Values.pool.formatRandomDevices }}
+            - --format-random-devices
+            {{- end }}
             {{- else }}
             - --disk={{ .Values.node.dataDir }}/disk
             - --disk-size={{ .Values.pool.fileSize }}

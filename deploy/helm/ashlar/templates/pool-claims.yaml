@@ -15,6 +15,13 @@ metadata:
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     kustomize.toolkit.fluxcd.io/prune: disabled
+    {{- with $template.nodeSelector }}
+    {{- $labels := list }}
+    {{- range $key, $value := . }}
+    {{- $labels = append $labels (printf "%s=%s" $key $value) }}
+    {{- end }}
+    ashlar.io/node-selector: {{ join "," $labels | quote }}
+    {{- end }}
 spec:
   storageClassName: {{ quote $template.storageClassName }}
   {{- with $template.volumeAttributesClassName }}

@@ -82,6 +82,12 @@ rules:
     resources: [nodes/status]
     verbs: [patch]
   {{- end }}
+  {{- if (.Values.pool.claimTemplate).storageClassName }}
+  # Takes a pool claim's volume out of the volumesInUse of a node that is going away.
+  - apiGroups: [""]
+    resources: [nodes/status]
+    verbs: [patch]
+  {{- end }}
   {{- if include "ashlar.enabled" .Values.podPlacement }}
   # Publishes the webhook's certificate authority.
   - apiGroups: [admissionregistration.k8s.io]

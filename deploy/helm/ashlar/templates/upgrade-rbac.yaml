@@ -31,7 +31,8 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-upgrade}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: {{ .Release.Namespace }}}
 ---
-# This namespace has privileged pods, so the right to patch pods is narrowed to that label.
+# This namespace has privileged pods, so the right to patch pods is narrowed to that label, and to the annotation
+# that keeps Cluster Autoscaler from evicting them.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -54,10 +55,12 @@ spec:
   validations:
     - expression: >-
         object.spec == oldObject.spec &&
-        object.metadata.?annotations == oldObject.metadata.?annotations &&
+        [object, oldObject].all(pod, pod.metadata.?annotations.orValue({}).all(key,
+        key == "cluster-autoscaler.kubernetes.io/enable-ds-eviction" ||
+        object.metadata.?annotations[?key] == oldObject.metadata.?annotations[?key])) &&
         variables.before.all(key, key in variables.after) &&
         variables.after.all(key, key == "pod-template-generation" || variables.before[?key] == variables.after[?key])
-      message: the Ashlar controller may change only the label pod-template-generation of a pod
+      message: the Ashlar controller may change only the label pod-template-generation and the annotation enable-ds-eviction of a pod
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

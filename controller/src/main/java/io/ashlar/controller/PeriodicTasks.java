@@ -8,6 +8,7 @@ import io.ashlar.controller.health.PoolWarnings;
 import io.ashlar.controller.health.RolloutGate;
 import io.ashlar.controller.internal.branch.BranchExpiry;
 import io.ashlar.controller.internal.disks.ClaimAssigner;
+import io.ashlar.controller.internal.disks.ClaimReleaser;
 import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.expand.AutoExpander;
 import io.ashlar.controller.internal.expand.FileSystemSurvey;
@@ -204,11 +205,14 @@ final class PeriodicTasks {
         .machines()
         .poolClaims()
         .ifPresent(
-            it ->
-                term.every(
-                    TICK,
-                    "pool-claims",
-                    new ClaimAssigner(cluster.nodes(), it, events, clock)::step));
+            claims -> {
+              term.every(
+                  TICK,
+                  "pool-claims",
+                  new ClaimAssigner(cluster.nodes(), claims, events, clock)::step);
+              term.every(
+                  TICK, "pool-claim-release", new ClaimReleaser(cluster.nodes(), claims)::step);
+            });
     term.onClose(() -> cluster.nodes().setDrains(Drains.NONE));
     ports
         .guards()

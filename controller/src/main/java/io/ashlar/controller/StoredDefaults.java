@@ -66,6 +66,11 @@ record StoredDefaults(@StoredAs("avoidEphemeralNodes") boolean avoidEphemeralNod
     }
 
     @Override
+    public Optional<String> stoppingBootId(NodeId node) {
+      return machines.stoppingBootId(node);
+    }
+
+    @Override
     public Optional<PoolClaims> poolClaims() {
       return machines.poolClaims();
     }

@@ -43,7 +43,7 @@ final class AgentServer implements AutoCloseable {
       DisksService disks,
       DiskMoves moves,
       Telemetry telemetry)
-      throws IOException {
+      throws IOException, InterruptedException {
     LocalReplicas replicas = engine.pools.replicas;
     PerLoop<Coordinators> coordinators = engine.coordinators;
     this.catalog =
@@ -62,7 +62,7 @@ final class AgentServer implements AutoCloseable {
                     mounts.local::checkFileSystem)
                 .mounting(
                     FuseOptions.of(
-                        node.config.tag(),
+                        node.tag.get(),
                         node.config.stateDir().resolve("open"),
                         node.config.deviceDir().resolve(".open")))
                 .sortingIn(

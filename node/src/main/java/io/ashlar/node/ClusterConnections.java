@@ -57,6 +57,8 @@ final class ClusterConnections implements AutoCloseable {
                 .and(memory)
                 .and(telemetry.progress)
                 .and(network)
+                .and(node.tag)
+                .and(node.shutdown)
                 .and(enrolment.isPresent() ? enrolment.get() : HeartbeatListener.NONE));
     controller.start();
   }

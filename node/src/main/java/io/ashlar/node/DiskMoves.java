@@ -56,7 +56,13 @@ final class DiskMoves implements AutoCloseable {
             pools.clusterId(),
             node.config.node());
     service = new AdoptionService(new PoolAdopter(handover, pools, pools::reopen), reporter);
-    watcher = new DiskWatcher(declared, node.config.poolClaims(), handover, reporter);
+    watcher =
+        new DiskWatcher(
+            declared,
+            node.config.poolClaims(),
+            node.config.formatRandomDevices(),
+            handover,
+            reporter);
     pools.beforeClosing(pool -> reporter.sample(pool.diskClass(), pool.disks()));
     watcher.start();
   }

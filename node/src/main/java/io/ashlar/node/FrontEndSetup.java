@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 /** Wires the front-ends together, and probes which of them this node can use. Thread-safe. */
 final class FrontEndSetup {
   private static final Logger LOG = LoggerFactory.getLogger(FrontEndSetup.class);
+  private static final HostObstacles HOST = new HostObstacles(Path.of("/"));
 
   private final NodeConfig config;
   private final IntSupplier featureLevel;
@@ -41,10 +42,9 @@ final class FrontEndSetup {
   }
 
   /** All front-ends, whichever is chosen: each takes over its own devices. Probes nothing yet. */
-  FrontEnd frontEnds(PerLoop<PooledLoop> loops, DescriptorKeeper holder) {
+  FrontEnd frontEnds(PerLoop<PooledLoop> loops, DescriptorKeeper holder, String tag) {
     UdevRules.HOST.install();
-    FuseOptions fuse =
-        FuseOptions.of(config.tag(), config.stateDir().resolve("fuse"), config.deviceDir());
+    FuseOptions fuse = FuseOptions.of(tag, config.stateDir().resolve("fuse"), config.deviceDir());
     Path nbdIdentities = config.stateDir().resolve("devices/nbd-indexes");
     return new FrontEndRouter(
         Map.of(
@@ -107,9 +107,9 @@ final class FrontEndSetup {
   private KernelSupport probe(FrontEndKind kind) {
     KernelSupport support =
         switch (kind) {
-          case UBLK -> UblkDriver.probe();
-          case NBD -> NbdDriver.probe(probedLevel);
-          case FUSE -> FuseFrontend.probe();
+          case UBLK -> HOST.forDrivers().orElseGet(UblkDriver::probe);
+          case NBD -> HOST.forDrivers().orElseGet(() -> NbdDriver.probe(probedLevel));
+          case FUSE -> HOST.forFuse().orElseGet(FuseFrontend::probe);
           case SOCKET -> KernelSupport.FULL;
         };
     LOG.info(

@@ -35,6 +35,7 @@ import java.util.Optional;
  * @param storageNetwork replaces the host of {@code replicationListen}
  * @param poolClaims where holder pods announce pool claims, if the node takes any
  * @param backupScratchBytes of {@code stateDir}, in which backups may sort blocks
+ * @param formatRandomDevices the filter also takes devices that hold only random bytes
  */
 public record NodeConfig(
     NodeId node,
@@ -63,7 +64,68 @@ public record NodeConfig(
     Scheduling scheduling,
     Optional<NetworkSelector> storageNetwork,
     Optional<Path> poolClaims,
-    long backupScratchBytes) {
+    long backupScratchBytes,
+    boolean formatRandomDevices) {
+
+  /** Leaves devices with random content alone. */
+  public NodeConfig(
+      NodeId node,
+      Path stateDir,
+      DiskSettings disks,
+      List<HostPort> controllers,
+      Optional<TlsFiles> tls,
+      HostPort agentListen,
+      HostPort replicationListen,
+      HostPort httpListen,
+      CsiEndpoint csiEndpoint,
+      Path deviceDir,
+      Path holderSocket,
+      Path writeBackMemory,
+      CsiEndpoint adminSocket,
+      Path nbdSocket,
+      Optional<HostPort> nbdListen,
+      String tag,
+      Map<String, String> topology,
+      int maxVolumes,
+      Timing timing,
+      Optional<RegistrationOptions> kubelet,
+      Optional<Path> keyFile,
+      Optional<Path> vaultLoginDir,
+      Optional<FrontEndKind> frontEnd,
+      Scheduling scheduling,
+      Optional<NetworkSelector> storageNetwork,
+      Optional<Path> poolClaims,
+      long backupScratchBytes) {
+    this(
+        node,
+        stateDir,
+        disks,
+        controllers,
+        tls,
+        agentListen,
+        replicationListen,
+        httpListen,
+        csiEndpoint,
+        deviceDir,
+        holderSocket,
+        writeBackMemory,
+        adminSocket,
+        nbdSocket,
+        nbdListen,
+        tag,
+        topology,
+        maxVolumes,
+        timing,
+        kubelet,
+        keyFile,
+        vaultLoginDir,
+        frontEnd,
+        scheduling,
+        storageNetwork,
+        poolClaims,
+        backupScratchBytes,
+        false);
+  }
 
   /** Without pool claims and scratch space. */
   public NodeConfig(

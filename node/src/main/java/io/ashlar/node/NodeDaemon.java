@@ -9,7 +9,6 @@ import io.ashlar.node.pool.Opening;
 import io.ashlar.node.rehearsal.Rehearsal;
 import io.ashlar.seal.NativeCodecs;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
@@ -31,8 +30,6 @@ final class NodeDaemon implements AutoCloseable {
   /** Leaves half of a 10 s grace period for the rest of the stop. Emulated nodes need longer. */
   private static final Duration UNSTAGE_TIMEOUT =
       Duration.ofSeconds(Long.getLong("ashlar.unstageSeconds", 5));
-
-  private static final Path HOST_RUN = Path.of("/run");
 
   private static final String VERSION = "0.6.0";
 
@@ -133,11 +130,11 @@ final class NodeDaemon implements AutoCloseable {
   public void close() {
     LOG.info("event=stopping");
     // The kubelet stops this daemon as soon as the volumes are unpublished, and unstages them next.
-    if (HostShutdown.isDelayed(HOST_RUN)) {
+    if (node.shutdown.isDelayed()) {
       var _ = mounts.local.awaitUnstaged(UNSTAGE_TIMEOUT);
     }
     endpoints.close();
-    if (HostShutdown.isUnderWay(HOST_RUN)) {
+    if (node.shutdown.isUnderWay()) {
       devices.removeForHostShutdown();
     }
     mounts.close();

@@ -79,6 +79,13 @@ final class NodeOptions {
   private boolean adoptNewDevices;
 
   @Option(
+      names = "--format-random-devices",
+      description =
+          "Once for each --device-filter, also format the whole disks that hold only random bytes,"
+              + " as new encrypted EBS volumes do. Destroys encrypted data that has no header.")
+  private boolean formatRandomDevices;
+
+  @Option(
       names = "--disk-class",
       paramLabel = "RULE",
       description =
@@ -238,8 +245,8 @@ final class NodeOptions {
 
   @Option(
       names = "--tag",
-      defaultValue = "ashlar",
-      description = "Marks this installation's loop devices.")
+      defaultValue = DeviceTag.DEFAULT,
+      description = "Marks this node's loop devices. The default gets a hash of the node's name.")
   private String tag;
 
   @Option(names = "--topology", description = "KEY=VALUE of this node's topology; may be repeated.")
@@ -360,7 +367,7 @@ final class NodeOptions {
         CsiEndpoint.parse(stateDir.toAbsolutePath().normalize().resolve("admin.sock").toString()),
         nbdSocket == null ? stateDir.resolve("nbd.sock") : nbdSocket,
         Optional.ofNullable(nbdListen).map(HostPort::parse),
-        tag,
+        DeviceTag.shortened(tag),
         topology,
         maxVolumes,
         timing(),
@@ -375,7 +382,8 @@ final class NodeOptions {
         NetworkSelector.parse(storageNetwork),
         Optional.ofNullable(poolClaims)
             .filter(_ -> !ComputeOnlyNodes.names(computeOnlyNodes, new NodeId(nodeId))),
-        ByteSizes.parse(backupScratch));
+        ByteSizes.parse(backupScratch),
+        formatRandomDevices);
   }
 
   private Timing timing() {

@@ -36,6 +36,8 @@ final class NodeResources implements AutoCloseable {
   final AlignedPool payloads;
 
   final ClusterFeatureLevel level;
+  final DeviceTag tag;
+  final HostShutdown shutdown;
 
   final ClassDirectories directories;
 
@@ -63,6 +65,8 @@ final class NodeResources implements AutoCloseable {
     this.storeLoop = loops.store().loop();
     this.payloads = loops.store().pool();
     this.level = new ClusterFeatureLevel(stateDir.path().resolve("feature-level"));
+    this.tag = new DeviceTag(config.tag(), config.node(), stateDir.path(), level::current);
+    this.shutdown = new HostShutdown(Path.of("/run"), Host.bootId(), clock);
     stores.put(DiskClass.DEFAULT, new Store(loops.store(), openMemory(config.writeBackMemory())));
   }
 

@@ -37,14 +37,14 @@ final class VolumeDevices implements AutoCloseable {
   private final FrontEnd frontEnd;
 
   VolumeDevices(NodeResources node, ControllerClient controller, Engine engine, NodeMetrics metrics)
-      throws IOException {
+      throws IOException, InterruptedException {
     NodeConfig config = node.config;
     this.node = node;
     this.replicas = engine.pools.replicas;
     this.holder = new HolderClient(config.holderSocket(), HOLDER_TIMEOUT);
     this.keySources = new KeySources(config.keyFile(), config.vaultLoginDir(), node.dependencies);
     this.frontEnds = new FrontEndSetup(config, node.level::current);
-    this.frontEnd = frontEnds.frontEnds(node.loops.volumes(), holder);
+    this.frontEnd = frontEnds.frontEnds(node.loops.volumes(), holder, node.tag.get());
     this.attachments =
         new Attachments(
             config.node(),

@@ -3,6 +3,8 @@ package io.ashlar.node;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.control.v1.HeartbeatReply;
+import io.ashlar.control.v1.HeartbeatRequest;
 import java.io.InputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -13,9 +15,11 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +30,21 @@ final class HostShutdownTest {
   private static final String BUS = "dbus/system_bus_socket";
 
   @TempDir Path folder;
+  private long nanos;
+
+  @BeforeEach
+  void bootWithSystemd() throws Exception {
+    Files.createDirectories(folder.resolve("systemd/system"));
+  }
+
+  private HostShutdown host(Path run) {
+    return new HostShutdown(run, "this-boot", () -> nanos);
+  }
+
+  private static void report(HostShutdown host, String bootId) {
+    host.sending(HeartbeatRequest.newBuilder())
+        .accept(HeartbeatReply.newBuilder().setStoppingBootId(bootId).build());
+  }
 
   private static byte[] message(int type, String text) {
     ByteBuffer out = ByteBuffer.allocate(33 + text.length()).order(ByteOrder.LITTLE_ENDIAN);
@@ -48,8 +67,8 @@ final class HostShutdownTest {
         .bind(UnixDomainSocketAddress.of(socket));
   }
 
-  private FutureTask<Boolean> ask(Predicate<Path> question) {
-    FutureTask<Boolean> query = new FutureTask<>(() -> question.test(folder));
+  private FutureTask<Boolean> ask(Predicate<HostShutdown> question) {
+    FutureTask<Boolean> query = new FutureTask<>(() -> question.test(host(folder)));
     Thread.startVirtualThread(query);
     return query;
   }
@@ -92,7 +111,7 @@ final class HostShutdownTest {
     }
   }
 
-  private boolean askBus(Predicate<Path> question, byte[]... replies) throws Exception {
+  private boolean askBus(Predicate<HostShutdown> question, byte[]... replies) throws Exception {
     try (ServerSocketChannel bus = listen(BUS)) {
       FutureTask<Boolean> query = ask(question);
       answerAsBus(bus, replies);
@@ -105,7 +124,7 @@ final class HostShutdownTest {
     assertThat(isUnderWay(message(4, "running"), message(2, "stopping"))).isTrue();
     assertThat(isUnderWay(message(4, "stopping"), message(2, "running"))).isFalse();
     assertThat(isUnderWay(message(3, "stopping"))).as("an error").isFalse();
-    assertThat(HostShutdown.isUnderWay(folder.resolve("no systemd"))).isFalse();
+    assertThat(host(folder.resolve("no systemd")).isUnderWay()).isFalse();
   }
 
   @Test
@@ -136,5 +155,34 @@ final class HostShutdownTest {
       random.nextBytes(noise);
       assertThat(isUnderWay(noise)).isFalse();
     }
+  }
+
+  @Test
+  void withoutSystemdTheBusIsNotAsked() throws Exception {
+    Files.delete(folder.resolve("systemd/system"));
+    try (ServerSocketChannel bus = listen(BUS)) {
+      assertThat(host(folder).isUnderWay()).isFalse();
+      bus.configureBlocking(false);
+      assertThat(bus.accept()).isNull();
+    }
+  }
+
+  @Test
+  void withoutSystemdTheKubeletsReportOfThisBootCounts() {
+    HostShutdown talos = host(folder.resolve("talos"));
+    report(talos, "an-earlier-boot");
+    assertThat(talos.isUnderWay()).isFalse();
+    report(talos, "this-boot");
+    assertThat(talos.isDelayed()).isTrue();
+    assertThat(talos.isUnderWay()).isTrue();
+    report(talos, "");
+    assertThat(talos.isUnderWay()).as("cancelled").isFalse();
+    report(talos, "this-boot");
+    nanos += Duration.ofMinutes(3).toNanos();
+    assertThat(talos.isUnderWay()).as("expired").isFalse();
+
+    HostShutdown systemd = host(folder);
+    report(systemd, "this-boot");
+    assertThat(systemd.isUnderWay()).isFalse();
   }
 }

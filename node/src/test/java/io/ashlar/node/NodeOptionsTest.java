@@ -83,4 +83,13 @@ final class NodeOptionsTest {
     assertThat(parse("--plain-text", disk, "--compute-only-nodes=n1").disks().paths())
         .containsExactly(file);
   }
+
+  @Test
+  void anyNodeNameWorksAsATag() {
+    assertThat(List.of("kind-control-plane", "kind-control-plane2", "a.b", "n".repeat(253)))
+        .map(name -> parse("--plain-text", "--tag=" + name).tag())
+        .doesNotHaveDuplicates();
+    assertThat(parse("--plain-text", "--tag=sixteen-chars-ok").tag()).isEqualTo("sixteen-chars-ok");
+    assertThatThrownBy(() -> parse("--plain-text", "--tag=a@b")).hasMessageContaining("--tag");
+  }
 }

@@ -17,7 +17,8 @@ spec:
       args: [preflight, --output=json, --data-dir=/data]
       securityContext: {privileged: true}
       volumeMounts:
-        - {name: data, mountPath: /data, readOnly: true}
+        # As for the daemon, the runtime refuses this unless the node's mounts are shared.
+        - {name: data, mountPath: /data, mountPropagation: Bidirectional}
         - {name: dev, mountPath: /dev}
         - {name: modules, mountPath: /lib/modules, readOnly: true}
   volumes:

@@ -8,12 +8,14 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplate;
+import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.TolerationBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -81,20 +83,23 @@ final class GuardObjects {
         .endMetadata()
         .editSpec()
         .withAffinity(onlyOn(node))
-        .addAllToTolerations(
-            tolerated.stream()
-                .map(
-                    key ->
-                        new TolerationBuilder()
-                            .withKey(key)
-                            .withOperator("Exists")
-                            .withEffect("NoSchedule")
-                            .build())
-                .toList())
+        .addAllToTolerations(tolerations(tolerated))
         .endSpec()
         .endTemplate()
         .endSpec()
         .build();
+  }
+
+  static List<Toleration> tolerations(Set<String> keys) {
+    return keys.stream()
+        .map(
+            key ->
+                new TolerationBuilder()
+                    .withKey(key)
+                    .withOperator("Exists")
+                    .withEffect("NoSchedule")
+                    .build())
+        .toList();
   }
 
   private static Affinity onlyOn(NodeId node) {
@@ -132,7 +137,7 @@ final class GuardObjects {
         .build();
   }
 
-  private static OwnerReference owner(HasMetadata owner) {
+  static OwnerReference owner(HasMetadata owner) {
     return new OwnerReferenceBuilder()
         .withApiVersion(owner.getApiVersion())
         .withKind(owner.getKind())

@@ -5,6 +5,7 @@ import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.orchestrator.Machines;
 import io.ashlar.model.NodeId;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeSystemInfo;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.TaintBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
@@ -36,7 +37,7 @@ final class KubernetesMachines implements Machines, AutoCloseable {
   /**
    * @param taints the keys of those that keep new pods off the node
    */
-  private record Known(Machine machine, Set<String> taints) {}
+  private record Known(Machine machine, Set<String> taints, Optional<String> stoppingBootId) {}
 
   KubernetesMachines(
       KubernetesClient client, boolean drainProtection, Optional<KubernetesPoolClaims> poolClaims) {
@@ -47,7 +48,9 @@ final class KubernetesMachines implements Machines, AutoCloseable {
         new Projection<>(
             client,
             client.nodes(),
-            node -> Optional.of(new Known(machine(node, drainProtection), taints(node))));
+            node ->
+                Optional.of(
+                    new Known(machine(node, drainProtection), taints(node), stoppingBootId(node))));
     this.drivers =
         new Projection<>(
             client,
@@ -61,7 +64,7 @@ final class KubernetesMachines implements Machines, AutoCloseable {
   }
 
   /** The taint of a cordon follows the field with a delay. */
-  private static Set<String> taints(Node node) {
+  static Set<String> taints(Node node) {
     return Stream.concat(
             node.getSpec().getTaints().stream()
                 .filter(taint -> taint.getEffect().equals("NoSchedule"))
@@ -69,6 +72,22 @@ final class KubernetesMachines implements Machines, AutoCloseable {
             Stream.of(CORDON_TAINT)
                 .filter(_ -> Boolean.TRUE.equals(node.getSpec().getUnschedulable())))
         .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** The kubelet's shutdown manager adds this text to the Ready condition before it stops pods. */
+  static Optional<String> stoppingBootId(Node node) {
+    boolean stopping =
+        node.getStatus().getConditions().stream()
+            .filter(it -> it.getType().equals("Ready") && it.getStatus().equals("False"))
+            .anyMatch(it -> String.valueOf(it.getMessage()).contains("node is shutting down"));
+    return stopping
+        ? Optional.ofNullable(node.getStatus().getNodeInfo()).map(NodeSystemInfo::getBootID)
+        : Optional.empty();
+  }
+
+  @Override
+  public Optional<String> stoppingBootId(NodeId node) {
+    return nodes.get(node.value()).flatMap(Known::stoppingBootId);
   }
 
   /** The keys of the taints that keep new pods off a node, from the cache. */

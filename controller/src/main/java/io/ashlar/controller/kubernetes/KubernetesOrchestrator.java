@@ -59,7 +59,7 @@ public final class KubernetesOrchestrator implements AutoCloseable {
             guardTemplate.isPresent(),
             Optional.of(poolClaims)
                 .filter(names -> !names.isEmpty())
-                .map(names -> new KubernetesPoolClaims(client, namespace, names)));
+                .map(names -> new KubernetesPoolClaims(client, namespace, names, guardTemplate)));
     bindings = new Bindings(client);
     backupEnvironment =
         new KubernetesBackupEnvironment(client, namespace, bindings, reservedSecrets);

@@ -4,6 +4,9 @@ import io.ashlar.model.NodeId;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.TopologySelectorTerm;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +15,8 @@ import java.util.Optional;
  * The nodes that can attach a PersistentVolume. Pure.
  *
  * @param terms of its node affinity; none allows every node
- * @param portable whether only zones and regions confine it. Any other key may name one machine
+ * @param portable whether only zones, regions and GKE's disk types confine it. Any other key may
+ *     name one machine
  */
 record VolumeTopology(List<NodeSelectorTerm> terms, boolean portable) {
   static VolumeTopology of(PersistentVolume volume) {
@@ -26,10 +30,29 @@ record VolumeTopology(List<NodeSelectorTerm> terms, boolean portable) {
         volume.getSpec().getHostPath() == null && terms.stream().allMatch(VolumeTopology::isZonal));
   }
 
+  /** Where the class can provision. */
+  static VolumeTopology of(StorageClass storageClass) {
+    List<NodeSelectorTerm> terms = new ArrayList<>();
+    for (TopologySelectorTerm allowed : storageClass.getAllowedTopologies()) {
+      terms.add(
+          new NodeSelectorTerm(
+              allowed.getMatchLabelExpressions().stream()
+                  .map(it -> new NodeSelectorRequirement(it.getKey(), "In", it.getValues()))
+                  .toList(),
+              List.of()));
+    }
+    return new VolumeTopology(terms, false);
+  }
+
   private static boolean isZonal(NodeSelectorTerm term) {
     return term.getMatchFields().isEmpty()
         && term.getMatchExpressions().stream()
-            .allMatch(it -> it.getKey().endsWith("/zone") || it.getKey().endsWith("/region"));
+            .map(NodeSelectorRequirement::getKey)
+            .allMatch(
+                it ->
+                    it.endsWith("/zone")
+                        || it.endsWith("/region")
+                        || it.startsWith("disk-type.gke.io/"));
   }
 
   boolean suits(NodeId node, Map<String, String> labels) {

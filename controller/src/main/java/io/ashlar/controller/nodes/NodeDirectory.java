@@ -468,7 +468,24 @@ public final class NodeDirectory implements NodeLiveness {
   public boolean isInTransit(Member member) {
     return !isReachable(member.node())
         && claims.follows(member)
-        && unreachableFor(member.node()).compareTo(replaceGrace) <= 0;
+        && awaitedFor(member.node()).compareTo(replaceGrace) <= 0;
+  }
+
+  /**
+   * How much of its grace period an unreachable node has used. While a successor waits for its disk
+   * the period counts half, because deleting a Node and moving a disk can take most of one.
+   */
+  @Internal
+  public Duration awaitedFor(NodeId id) {
+    Duration away = unreachableFor(id);
+    return away.isPositive() && claims.successorOf(id).filter(this::isReachable).isPresent()
+        ? away.dividedBy(2)
+        : away;
+  }
+
+  /** The boot ID of a machine whose kubelet reports a shutdown. From a cache. */
+  Optional<String> stoppingBootId(NodeId id) {
+    return machines.flatMap(it -> it.stoppingBootId(id));
   }
 
   /** Deleted, or unreachable beyond the grace period and not ready for the orchestrator either. */

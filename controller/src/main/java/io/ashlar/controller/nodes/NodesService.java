@@ -2,11 +2,13 @@ package io.ashlar.controller.nodes;
 
 import io.ashlar.control.internal.network.LinkMapping;
 import io.ashlar.control.v1.ClaimName;
+import io.ashlar.control.v1.ClaimReport;
 import io.ashlar.control.v1.FailedStart;
 import io.ashlar.control.v1.FailedStartReply;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NetworkReport;
+import io.ashlar.control.v1.NodeDiskReport;
 import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
@@ -218,6 +220,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
       if (features.filter(gate -> !Feature.DECLARED_DISKS.enabledAt(gate.level())).isEmpty()) {
         nodes.machine(caller).ifPresent(it -> reply.setDeclaredDisks(it.declaredDisks()));
       }
+      if (features.filter(gate -> !Feature.PLATFORM_NOTICES.enabledAt(gate.level())).isEmpty()) {
+        addNotices(caller, request.getDisks(), reply);
+      }
     }
     notReadyReason.apply(caller).ifPresent(reply::setNotReadyReason);
     for (String id : request.getClaimsWantedList()) {
@@ -244,6 +249,16 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
       if (volume.isPresent() && volume.get().id().value().equals(flushed.getKey())) {
         nodes.observations().flushes().report(caller, volume.get(), flushed.getValue());
       }
+    }
+  }
+
+  private void addNotices(NodeId caller, NodeDiskReport disks, HeartbeatReply.Builder reply) {
+    nodes.stoppingBootId(caller).ifPresent(reply::setStoppingBootId);
+    ClaimReport claim = disks.getClaim();
+    if (!claim.getName().isEmpty()
+        && claim.getDisk() == 0
+        && nodes.claims().isNew(disks, nodes.all().stream().map(NodeStatus::id).toList())) {
+      reply.setNewClaim(claim.getName());
     }
   }
 

@@ -25,6 +25,12 @@ public interface Machines {
     return true;
   }
 
+  /** The boot ID of a node whose kubelet reports a shutdown. From a cache. */
+  @Internal
+  default Optional<String> stoppingBootId(NodeId node) {
+    return Optional.empty();
+  }
+
   /** Empty unless the nodes' disks come from claims. */
   @Internal
   default Optional<PoolClaims> poolClaims() {

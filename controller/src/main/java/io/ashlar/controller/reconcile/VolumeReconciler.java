@@ -184,7 +184,7 @@ public final class VolumeReconciler {
 
   /** Whether the node has been unreachable for longer than its replicas are waited for. */
   boolean isOverdue(NodeId node) {
-    return cluster.nodes().unreachableFor(node).compareTo(replaceGrace) > 0
+    return cluster.nodes().awaitedFor(node).compareTo(replaceGrace) > 0
         || cluster.nodes().connectivity().cutOffFor(node).compareTo(replaceGrace) > 0
         || cluster.nodes().dependencies().stalledDisks(node).stream()
             .anyMatch(it -> it.duration().compareTo(replaceGrace) > 0);

@@ -49,4 +49,9 @@ final class VolumeTopologyTest {
     assertThat(disk.portable()).isTrue();
     assertThat(disk.suits(NODE, Map.of())).isTrue();
   }
+
+  @Test
+  void aDiskTypeOfGkeNamesNoMachine() {
+    assertThat(confined("matchExpressions", "disk-type.gke.io/pd-balanced").portable()).isTrue();
+  }
 }

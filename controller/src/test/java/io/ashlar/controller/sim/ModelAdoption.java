@@ -53,6 +53,9 @@ final class ModelAdoption {
 
   boolean modelled;
 
+  /** The claim that the last heartbeat reply called new. */
+  String newClaim = "";
+
   /** Runs after each step of an adoption, and may stop the node. */
   Runnable afterStep = () -> {};
 

@@ -106,7 +106,9 @@ final class ModelKubernetes
                     cordoned.contains(id),
                     true,
                     quarantined.contains(id),
-                    Map.of(PlacementRequest.ZONE, node.zone)));
+                    poolClaims.filter(it -> it.computeOnly.contains(id)).isPresent()
+                        ? Map.of(PlacementRequest.ZONE, node.zone, "ashlar.io/computeonly", "true")
+                        : Map.of(PlacementRequest.ZONE, node.zone)));
   }
 
   @Override

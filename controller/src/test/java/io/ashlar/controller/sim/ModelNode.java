@@ -248,6 +248,7 @@ final class ModelNode {
         adoption.superseded();
         return;
       }
+      adoption.newClaim = reply.getNewClaim();
       peersVersions.put(controller, reply.getPeersVersion());
       if (reply.getRegister()) {
         registeredWith.remove(controller);

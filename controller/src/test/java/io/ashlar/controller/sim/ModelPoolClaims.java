@@ -15,6 +15,9 @@ import java.util.TreeMap;
 
 /** A cloud's zonal disks, which are attached to the Node that has their label. */
 final class ModelPoolClaims implements PoolClaims {
+  /** Kubernetes collects the deleted Node's pods, and then waits six minutes. */
+  private static final Duration FORCED_DETACH = Duration.ofMinutes(7);
+
   static final class CloudDisk {
     final String name;
     final Set<NodeId> formerNodes = new HashSet<>();
@@ -29,6 +32,25 @@ final class ModelPoolClaims implements PoolClaims {
 
     long attachableAtNanos;
 
+    /** Its Node no longer lists it in volumesInUse. */
+    boolean released;
+
+    /** Until then, only a Node with the name of the last one can attach it. */
+    long forcedDetachAtNanos;
+
+    NodeId lastNode;
+
+    /** Its unwritten blocks are random, so its node formats it only if told that it is new. */
+    boolean encrypted;
+
+    /** After each attach, its label reads as random bytes for this long. */
+    Duration unreadable = Duration.ZERO;
+
+    /** A node that sees the device, and has found no label on it. */
+    ModelNode offeredTo;
+
+    long offeredAtNanos;
+
     CloudDisk(String name) {
       this.name = name;
     }
@@ -36,6 +58,15 @@ final class ModelPoolClaims implements PoolClaims {
 
   final List<CloudDisk> disks = new ArrayList<>();
   final Map<NodeId, String> labels = new TreeMap<>();
+  final Set<NodeId> tainted = new HashSet<>();
+  final Set<NodeId> computeOnly = new HashSet<>();
+
+  /** Machines of a type that the cloud refuses to attach the disks to. */
+  final Set<NodeId> unattachable = new HashSet<>();
+
+  /** The claims that have a placeholder pod. */
+  Set<String> placeholders = Set.of();
+
   private final World world;
 
   ModelPoolClaims(World world) {
@@ -62,6 +93,9 @@ final class ModelPoolClaims implements PoolClaims {
       CloudDisk kept = on(node).orElseThrow();
       kept.formerNodes.add(node.id);
       kept.attachedTo = null;
+      kept.lastNode = node.id;
+      kept.forcedDetachAtNanos = kept.released ? 0 : world.loop.now() + FORCED_DETACH.toNanos();
+      world.count(kept.released ? "prompt_detaches" : "forced_detaches");
       kept.attachableAtNanos = world.loop.now() + detachTime.toNanos();
       world.removeNode(node);
     } else {
@@ -83,20 +117,49 @@ final class ModelPoolClaims implements PoolClaims {
 
   void step() {
     noteOpeners();
-    labels.forEach(
-        (id, name) ->
-            disks.stream()
-                .filter(it -> it.name.equals(name) && it.attachedTo == null)
-                .filter(it -> world.loop.now() >= it.attachableAtNanos)
-                .forEach(it -> attach(it, world.nodes.get(id))));
+    for (CloudDisk disk : disks) {
+      // A live kubelet restores the entry.
+      disk.released &= disk.attachedTo != null && !disk.attachedTo.up;
+      for (NodeId id : labels.keySet()) {
+        if (disk.name.equals(labels.get(id)) && canAttach(disk, id)) {
+          offer(disk, world.nodes.get(id));
+        }
+      }
+    }
+  }
+
+  private boolean canAttach(CloudDisk disk, NodeId node) {
+    return disk.attachedTo == null
+        && !unattachable.contains(node)
+        && world.loop.now() >= disk.attachableAtNanos
+        && (world.loop.now() >= disk.forcedDetachAtNanos || node.equals(disk.lastNode));
+  }
+
+  private void offer(CloudDisk disk, ModelNode node) {
+    Violation.require(
+        disk.zone.isEmpty() || disk.zone.equals(node.zone), "%s leaves its zone", disk.name);
+    disk.zone = node.zone;
+    if (disk.offeredTo != node) {
+      world.activity++;
+      disk.offeredTo = node;
+      disk.offeredAtNanos = world.loop.now();
+      node.adoption.claim(disk.name, 0);
+    }
+    boolean isNew = node.adoption.newClaim.equals(disk.name);
+    Violation.require(disk.disk == null || !isNew, "%s is erased, though it has data", disk.name);
+    boolean usable =
+        disk.disk == null
+            ? isNew || !disk.encrypted
+            : world.loop.since(disk.offeredAtNanos).compareTo(disk.unreadable) >= 0;
+    if (usable) {
+      disk.offeredTo = null;
+      attach(disk, node);
+    }
   }
 
   private void attach(CloudDisk disk, ModelNode node) {
-    Violation.require(
-        disk.zone.isEmpty() || disk.zone.equals(node.zone), "%s leaves its zone", disk.name);
     Violation.require(node.adoption.own.isEmpty(), "%s gets a second pool disk", node);
     world.activity++;
-    disk.zone = node.zone;
     disk.attachedTo = node;
     if (disk.disk == null) {
       node.adoption.format(1);
@@ -119,7 +182,8 @@ final class ModelPoolClaims implements PoolClaims {
                     it.name,
                     it.zone.isEmpty() ? "" : "pv-" + it.name,
                     it.deleting,
-                    it.portable,
+                    it.portable && !it.zone.isEmpty(),
+                    !it.zone.isEmpty(),
                     (_, has) ->
                         it.zone.isEmpty() || it.zone.equals(has.get(PlacementRequest.ZONE))))
         .toList();
@@ -132,14 +196,42 @@ final class ModelPoolClaims implements PoolClaims {
 
   @Override
   public void assign(NodeId node, Optional<String> expected, Optional<String> claim) {
-    if (world.store.down) {
-      throw new ClusterStore.StoreException("the API server does not respond", null);
-    }
+    request();
     if (world.nodes.containsKey(node) && expected.equals(Optional.ofNullable(labels.get(node)))) {
       Violation.require(
           on(world.nodes.get(node)).isEmpty(), "the disk of %s is taken from under it", node);
       world.activity++;
       labels.compute(node, (_, _) -> claim.orElse(null));
+    }
+  }
+
+  private void request() {
+    if (world.store.down) {
+      throw new ClusterStore.StoreException("the API server does not respond", null);
+    }
+  }
+
+  @Override
+  public boolean isReserved(NodeId node) {
+    return tainted.contains(node);
+  }
+
+  @Override
+  public void release(NodeId id, Claim claim) {
+    request();
+    ModelNode node = world.nodes.get(id);
+    Violation.require(
+        !node.up || world.kubernetes.cordoned.contains(id),
+        "the disk of the healthy node %s is released",
+        id);
+    on(node).ifPresent(it -> it.released = true);
+  }
+
+  @Override
+  public void requestNodes(Set<String> claims) {
+    if (!claims.equals(placeholders)) {
+      request();
+      placeholders = claims;
     }
   }
 }

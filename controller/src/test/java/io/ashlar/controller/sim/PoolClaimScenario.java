@@ -2,6 +2,7 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.controller.sim.ModelPoolClaims.CloudDisk;
+import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,13 +15,14 @@ import java.util.stream.IntStream;
 
 /**
  * One seed in which the pools are in claims. A node pool replaces every machine, and then one disk
- * does not follow: it is local, its claim is deleted, or its zone gets no node.
+ * does not follow: it is local, its claim is deleted, its zone gets no node, or its node cannot
+ * attach it.
  */
 final class PoolClaimScenario {
   private static final long POOL_BYTES = 100L << 30;
   private static final Duration LIMIT = Duration.ofMinutes(20);
 
-  /** Any two together stay within the grace period of a rebuild. */
+  /** Any two together, and a forced detach, stay within the grace period of a rebuild. */
   private static final List<Duration> DELAYS =
       List.of(Duration.ZERO, Duration.ofSeconds(40), Duration.ofMinutes(4));
 
@@ -52,7 +54,8 @@ final class PoolClaimScenario {
     }
     ModelNode node =
         world.claims.getFirst().volume.good().map(it -> it.node).findAny().orElseThrow();
-    switch (world.random.nextInt(3)) {
+    switch (world.random.nextInt(4)) {
+      case 2 -> assignToAnUnfitNode(node);
       case 0 -> drainWithoutItsDisk(node);
       case 1 -> loseTheZoneOf(node);
       default -> dieDuringAnAdoption(node);
@@ -68,10 +71,14 @@ final class PoolClaimScenario {
     int zones = world.random.nextInt(1, 3);
     int count = zones * world.random.nextInt(2, 4);
     IntStream.range(0, count).forEach(it -> claims.disks.add(new CloudDisk("pool-" + it)));
+    claims.disks.forEach(it -> it.encrypted = world.random.nextBoolean());
+    ModelNode controlPlane = addNode("zone0");
+    claims.tainted.add(controlPlane.id);
     // More nodes than claims, and those of one zone first.
     IntStream.range(0, zones * (count / zones + 1))
         .forEach(it -> addNode("zone" + it / (count / zones + 1)));
     await("the claims get nodes", this::allInUse);
+    Violation.require(claims.on(controlPlane).isEmpty(), "a tainted node has a claim");
     Violation.require(
         claims.disks.stream().filter(it -> it.zone.equals("zone0")).count() == count / zones,
         "the claims are not spread over the zones");
@@ -205,7 +212,15 @@ final class PoolClaimScenario {
     world.exclusively(() -> world.controllers.running().forEach(node::heartbeat));
     timeline.note("nodes_replaced", node);
     node.stop();
-    pause(Duration.ofSeconds(world.random.nextInt(12)));
+    if (world.random.nextBoolean()) {
+      pause(Duration.ofSeconds(world.random.nextInt(12)));
+    } else {
+      pause(Duration.ofSeconds(30));
+      Violation.require(
+          !claims.follows(node) || claims.on(node).orElseThrow().released,
+          "the disk of %s waits for a forced detach",
+          node);
+    }
     claims.deleteNode(node, world.pick(DELAYS));
     timeline.note("nodes_deleted", node);
   }
@@ -220,6 +235,8 @@ final class PoolClaimScenario {
     await("the new claim is in use", this::allInUse);
     Violation.require(
         findings().contains("PoolClaimReleased") == disk.deleting, "status has %s", findings());
+    Violation.require(
+        findings().contains("PoolClaimNotPortable") == !disk.portable, "status has %s", findings());
     drain(node);
     delete(node);
     settle();
@@ -240,15 +257,40 @@ final class PoolClaimScenario {
             .allMatch(it -> it.warning().isEmpty()),
         "status advises giving up data that the claim has");
     if (world.random.nextBoolean()) {
+      await("an autoscaler is asked for a node", () -> claims.placeholders.contains(disk.name));
       timeline.note("zones_returned", node.zone);
+      disk.unreadable = Duration.ofSeconds(20);
       addNode(node.zone);
       settle();
+      Violation.require(claims.placeholders.isEmpty(), "%s remain", claims.placeholders);
       return;
     }
     timeline.note("pool_claims_given_up", disk.name);
     lossExpected = true;
     claims.destroy(disk);
     await("the loss is reported", () -> findings().contains("DataLost"));
+  }
+
+  private void assignToAnUnfitNode(ModelNode node) {
+    CloudDisk disk = claims.on(node).orElseThrow();
+    List.copyOf(world.nodes.values()).stream()
+        .filter(it -> claims.on(it).isEmpty())
+        .forEach(world::deleteNode);
+    NodeId unfit = addNode(node.zone).id;
+    claims.unattachable.add(unfit);
+    delete(node);
+    await(
+        "the waiting node is guarded",
+        () -> claims.labels.containsKey(unfit) && world.kubernetes.guards.contains(unfit));
+    timeline.note("unfit_nodes_assigned", unfit);
+    if (world.random.nextBoolean()) {
+      claims.computeOnly.add(unfit);
+      pause(Duration.ofSeconds(10));
+      Violation.require(
+          !claims.labels.containsKey(unfit), "a compute-only node keeps %s", disk.name);
+    }
+    addNode(node.zone);
+    settle();
   }
 
   private void dieDuringAnAdoption(ModelNode node) {

@@ -117,6 +117,10 @@ public enum Feature {
   DISK_ADOPTION(5),
   /** The parameters bytes-per-inode and backup-exempt. */
   INODE_AND_BACKUP_PARAMETERS(6),
+  /** Heartbeat replies say that a pool claim is new, and that the kubelet reports a shutdown. */
+  PLATFORM_NOTICES(6),
+  /** The default tag of a node's loop devices is derived from its name. */
+  NODE_DEVICE_TAG(6),
   /** Heartbeat replies carry the disks that a Node's annotation declares. */
   DECLARED_DISKS(5),
   /** Records and heartbeats carry the flushed version, and the ceilings of evicted replicas. */

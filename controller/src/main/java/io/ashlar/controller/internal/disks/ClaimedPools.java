@@ -47,6 +47,32 @@ public final class ClaimedPools {
             .orElse("");
   }
 
+  /**
+   * Whether nothing but its first format can have written to the disk of the reported claim.
+   *
+   * @param nodes all that have a record
+   */
+  public boolean isNew(NodeDiskReport report, List<NodeId> nodes) {
+    String name = report.getClaim().getName();
+    return all().stream()
+            .anyMatch(it -> it.name().equals(name) && it.provisionedEmpty() && !it.deleting())
+        && nodes.stream().noneMatch(it -> owns(it, name));
+  }
+
+  /** The node that has been assigned the claim with this node's pool. */
+  public Optional<NodeId> successorOf(NodeId node) {
+    Optional<Backed> backed = portable(node);
+    if (backed.isEmpty()) {
+      return Optional.empty();
+    }
+    for (Map.Entry<NodeId, String> each : assignments().entrySet()) {
+      if (!each.getKey().equals(node) && each.getValue().equals(backed.get().claim.name())) {
+        return Optional.of(each.getKey());
+      }
+    }
+    return Optional.empty();
+  }
+
   /** The node's disk in a claim that is not being deleted. */
   public Optional<Backed> of(NodeId node) {
     return registry.of(node).disks().stream()

@@ -114,6 +114,7 @@ public record Checklist(List<Item> items) {
             rules
                 .reported(
                     "front-ends",
+                    FindingCode.FRONT_END_UNUSABLE,
                     FindingCode.FRONT_END_LIMITED,
                     FindingCode.NODE_UNREACHABLE,
                     FindingCode.CONTROLLER_STARTING)

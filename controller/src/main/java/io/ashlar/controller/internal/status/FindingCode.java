@@ -187,6 +187,10 @@ public enum FindingCode {
       "A mounted file system has used 98% of its space or of its inodes, and has little left.",
       "Expand the volume, which adds both, or delete files.",
       "troubleshooting.md#a-file-system-is-full"),
+  FRONT_END_UNUSABLE(
+      "A node has no usable block device front-end, so it cannot mount any volume.",
+      "Load the `fuse` and `loop` modules on the host, and use the front-end `auto`.",
+      ""),
   FRONT_END_LIMITED(
       "A node's kernel or settings rule out the preferred block device front-end.",
       "Use Linux 5.10 or newer with the `nbd` module, and the front-end `auto`.",
@@ -279,6 +283,11 @@ public enum FindingCode {
       "Writes fail because a pool with a replica is full.",
       "Add a disk, delete snapshots or volumes, or run `fstrim`.",
       "troubleshooting.md#a-pool-is-full"),
+  POOL_CLAIM_NOT_PORTABLE(
+      "More than a zone confines the volume of a pool claim, so a drain of its node copies the"
+          + " data.",
+      "Use a class whose volumes any node of their zone can attach.",
+      "cloud-disks.md#limits"),
   POOL_CLAIM_RELEASED(
       "A node uses the disk of a pool claim that is being deleted, or that the chart no longer"
           + " lists.",

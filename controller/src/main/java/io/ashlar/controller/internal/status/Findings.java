@@ -129,7 +129,16 @@ final class Findings {
         : Action.Verb.DISK_ADD.with("--node", pool.node(), "--class", pool.diskClass(), "DEVICE");
   }
 
-  static Optional<Finding> ofFrontEnd(NodeId node, String warning) {
+  static Optional<Finding> ofFrontEnd(NodeId node, String frontEnd, String warning) {
+    if (frontEnd.equals("none")) {
+      return Optional.of(
+          new Finding(
+              Severity.WARNING,
+              FindingCode.FRONT_END_UNUSABLE,
+              "Node %s cannot mount volumes: %s.".formatted(node, warning),
+              "Load the fuse and loop modules on its host, and use the front-end 'auto'.",
+              "ashlar node get " + node));
+    }
     return warning.isEmpty()
         ? Optional.empty()
         : Optional.of(

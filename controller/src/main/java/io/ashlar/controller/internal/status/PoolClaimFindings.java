@@ -51,9 +51,20 @@ record PoolClaimFindings(NodeDirectory nodes) {
     if (!nodes.isReachable(node.get())) {
       return Optional.of(stranded(claim, node.get()));
     }
-    return claims().owns(node.get(), claim.name())
-        ? Optional.empty()
-        : Optional.of(unused(claim, node.get()));
+    if (!claims().owns(node.get(), claim.name())) {
+      return Optional.of(unused(claim, node.get()));
+    }
+    return claim.portable() ? Optional.empty() : Optional.of(notPortable(claim, node.get()));
+  }
+
+  private static Finding notPortable(Claim claim, NodeId node) {
+    return new Finding(
+        Severity.INFO,
+        FindingCode.POOL_CLAIM_NOT_PORTABLE,
+        "The disk of claim %s may be local to node %s, so a drain copies its data."
+            .formatted(claim.name(), node),
+        "More than a zone confines its volume. See its node affinity:",
+        "kubectl describe pv " + claim.volume());
   }
 
   private List<NodeId> owners(Claim claim) {

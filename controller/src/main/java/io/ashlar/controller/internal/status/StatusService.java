@@ -281,7 +281,8 @@ public final class StatusService {
           sample.getDisksList().forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add));
           all.addAll(FillingFindings.ofDisks(node, sample.getDisksList()));
           FillingFindings.ofHost(node, sample.getDisksList()).ifPresent(all::add);
-          Findings.ofFrontEnd(node, sample.getFrontEndWarning()).ifPresent(all::add);
+          Findings.ofFrontEnd(node, sample.getFrontEnd(), sample.getFrontEndWarning())
+              .ifPresent(all::add);
           Findings.ofMapCache(node, sample.getMapCacheAdvice()).ifPresent(all::add);
         });
     all.addAll(

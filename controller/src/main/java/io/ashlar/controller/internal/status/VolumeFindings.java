@@ -307,20 +307,26 @@ final class VolumeFindings {
    * @param oneStorageNode a replica that is added now could not be placed
    */
   static List<Finding> of(List<Volume> volumes, boolean oneStorageNode) {
-    return of(volumes).stream()
-        .map(
-            it ->
-                oneStorageNode && it.kind() == FindingCode.UNREPLICATED
-                    ? new Finding(
-                        it.severity(),
-                        it.kind(),
-                        it.message(),
-                        "The cluster has one storage node, so keep backups. Once it has a second:",
-                        "ashlar volume replicate --all",
-                        it.volumes(),
-                        it.volumeCount())
-                    : it)
-        .toList();
+    List<Finding> all = of(volumes);
+    return oneStorageNode ? all.stream().map(VolumeFindings::onOneNode).toList() : all;
+  }
+
+  private static Finding onOneNode(Finding finding) {
+    boolean unreplicated = finding.kind() == FindingCode.UNREPLICATED;
+    if (!unreplicated && finding.kind() != FindingCode.REPLICAS_MISSING) {
+      return finding;
+    }
+    return new Finding(
+        finding.severity(),
+        finding.kind(),
+        finding.message(),
+        unreplicated
+            ? "The cluster has one storage node, so keep backups. Once it has a second:"
+            : "The cluster has one storage node, so there is no redundancy: keep backups. The"
+                + " missing replicas are added when another node joins.",
+        unreplicated ? "ashlar volume replicate --all" : finding.command(),
+        finding.volumes(),
+        finding.volumeCount());
   }
 
   /** A tenant can run none of the commands that fix a problem. */

@@ -33,10 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a drain guard on every node with replicas, and removes it once the node is being drained
- * and {@link DrainPolicy} holds. Any number of drains can rely on uncordoned nodes, but only one at
- * a time on cordoned ones. Guards block by default, so a drain also waits while no controller runs.
- * Runs on the leader, in one thread.
+ * Keeps a drain guard on every node with replicas or a pool claim, and removes it once the node is
+ * being drained and {@link DrainPolicy} holds. Any number of drains can rely on uncordoned nodes,
+ * but only one at a time on cordoned ones. Guards block by default, so a drain also waits while no
+ * controller runs. Runs on the leader, in one thread.
  */
 public final class DrainProtection {
   private static final Logger log = LoggerFactory.getLogger(DrainProtection.class);
@@ -81,11 +81,13 @@ public final class DrainProtection {
     cluster.nodes().all().forEach(node -> nodes.add(node.id()));
     Set<NodeId> cordoned = new TreeSet<>();
     Set<NodeId> wanted = new TreeSet<>();
+    // An autoscaler would remove a node that still waits for its disk.
+    Set<NodeId> withClaim = cluster.nodes().claims().assignments().keySet();
     for (NodeId node : nodes) {
       Optional<Machine> machine = machines.cached(node).filter(Machine::drainProtected);
       if (machine.filter(Machine::cordoned).isPresent()) {
         cordoned.add(node);
-      } else if (machine.isPresent() && holdsData(node)) {
+      } else if (machine.isPresent() && (holdsData(node) || withClaim.contains(node))) {
         wanted.add(node);
       } else if (guarded.contains(node)) {
         guards.remove(node);

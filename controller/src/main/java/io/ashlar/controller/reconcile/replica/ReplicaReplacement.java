@@ -71,7 +71,7 @@ public final class ReplicaReplacement {
             .dependencies()
             .stalledDisk(member)
             .map(DependencyProblem::duration)
-            .orElseGet(() -> cluster.nodes().unreachableFor(member.node()));
+            .orElseGet(() -> cluster.nodes().awaitedFor(member.node()));
     boolean broken = cluster.nodes().hasFailedPool(member) || cluster.nodes().isGone(member);
     if (member.inSync()) {
       reinstated.remove(member.replica());

@@ -87,4 +87,20 @@ final class VolumeFindingsTest {
     assertThat(findings.getLast().volumes()).hasSize(30);
     assertThat(findings.getLast().abbreviated().volumes()).hasSize(20);
   }
+
+  @Test
+  void aSingleNodeHasNoRedundancy() {
+    List<VolumeFindings.Volume> volumes = List.of(volume("a", State.DEGRADED, 1));
+    assertThat(VolumeFindings.of(volumes, true).getFirst().remedy()).contains("no redundancy");
+    assertThat(VolumeFindings.of(volumes, false).getFirst().remedy()).contains("uncordon a node");
+  }
+
+  @Test
+  void aNodeWithoutAFrontEndCannotMount() {
+    NodeId node = new NodeId("n1");
+    assertThat(
+            Findings.ofFrontEnd(node, "none", "fuse: cannot open /dev/fuse").map(Finding::message))
+        .contains("Node n1 cannot mount volumes: fuse: cannot open /dev/fuse.");
+    assertThat(Findings.ofFrontEnd(node, "fuse", "")).isEmpty();
+  }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.node.frontend.fuse;
 
+import io.ashlar.guard.RareLog;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.sys.DeviceNodes;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * Loop devices, found in sysfs and changed by losetup in a child process: the kernel asks the
@@ -19,6 +21,7 @@ import java.util.Optional;
 final class LoopDevices {
   static final int BLOCK_BYTES = 4096;
 
+  private static final RareLog RARE = new RareLog(LoggerFactory.getLogger(LoopDevices.class));
   private static final Path SYS_BLOCK = Path.of("/sys/block");
   private static final String PREFIX = "loop";
   private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -142,8 +145,12 @@ final class LoopDevices {
       release(loop.index());
       throw new IOException(loop.node() + " does not do direct I/O on " + loop.backingFile());
     }
-    Files.writeString(
-        sys(loop.index()).resolve("queue/max_sectors_kb"), Integer.toString(QUEUE_KIB_MAX));
+    try {
+      Files.writeString(
+          sys(loop.index()).resolve("queue/max_sectors_kb"), Integer.toString(QUEUE_KIB_MAX));
+    } catch (IOException readOnly) { // as in kind; FUSE splits the larger requests
+      RARE.warn("queue", "event=queue_not_tuned reason=\"{}\"", readOnly.getMessage());
+    }
     return loop;
   }
 

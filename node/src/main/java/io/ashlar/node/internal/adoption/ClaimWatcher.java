@@ -15,7 +15,8 @@ import java.util.Set;
 
 /**
  * Makes the device of the node's pool claim a disk if it is blank. Another node's disk is left for
- * an adoption, and nothing is ever erased. Blocking; one thread at a time.
+ * an adoption. Only the random fill of a claim that the controller knows to be new is erased.
+ * Blocking; one thread at a time.
  */
 final class ClaimWatcher {
   private final Handover handover;
@@ -31,7 +32,11 @@ final class ClaimWatcher {
     this.classes = classes;
   }
 
-  ClaimReport step(Optional<AttachedClaim> attached) throws IOException, InterruptedException {
+  /**
+   * @param newClaim the claim that the controller has found to be new, or an empty text
+   */
+  ClaimReport step(Optional<AttachedClaim> attached, String newClaim)
+      throws IOException, InterruptedException {
     if (attached.isEmpty()) {
       used = attached;
       return ClaimReport.getDefaultInstance();
@@ -42,7 +47,7 @@ final class ClaimWatcher {
       used = Optional.empty();
       Optional<DiskIdentity> label = labelOf(claim.device());
       if (label.isEmpty()) {
-        report.setProblem(format(claim.device()));
+        report.setProblem(format(claim.device(), claim.name().equals(newClaim)));
         label = labelOf(claim.device());
       }
       usedDisk = label.map(DiskIdentity::diskId).orElse(0L);
@@ -72,11 +77,10 @@ final class ClaimWatcher {
   }
 
   /** Returns why it was refused, or an empty text. */
-  private String format(Path device) throws InterruptedException {
+  private String format(Path device, boolean isNew) throws IOException, InterruptedException {
+    boolean erase = isNew && RandomFill.covers(device);
     try {
-      var _ =
-          new DiskRouter(classes)
-              .add(device, /* fileBytes= */ 0, /* erase= */ false, Optional.empty());
+      var _ = new DiskRouter(classes).add(device, /* fileBytes= */ 0, erase, Optional.empty());
       return "";
     } catch (DiskRefusal refused) {
       return refused.getMessage();

@@ -36,6 +36,7 @@ public final class DiskReporter implements HeartbeatListener {
   private final NodeDiskReport.Builder report = NodeDiskReport.newBuilder();
   private boolean complete;
   private volatile Optional<String> declared = Optional.empty();
+  private volatile String newClaim = "";
 
   /**
    * @param superseded receives the node that has adopted this node's disks
@@ -95,6 +96,11 @@ public final class DiskReporter implements HeartbeatListener {
     return declared;
   }
 
+  /** The pool claim that the last reply called new, or an empty text. */
+  String newClaim() {
+    return newClaim;
+  }
+
   synchronized void declarationProblem(String reason) {
     if (!reason.isEmpty() && !reason.equals(report.getDeclarationProblem())) {
       LOG.warn("event=declared_disks_not_added reason=\"{}\"", reason);
@@ -126,6 +132,7 @@ public final class DiskReporter implements HeartbeatListener {
       request.setDisks(sent);
     }
     return reply -> {
+      newClaim = reply.getNewClaim();
       if (reply.hasDeclaredDisks()) {
         declared = Optional.of(reply.getDeclaredDisks());
       }

@@ -43,12 +43,19 @@ public final class DiskWatcher implements AutoCloseable {
   private long intervals;
   private Optional<String> attempted = Optional.empty();
   private boolean applied;
+  private boolean randomPending;
 
   /**
    * @param claims where holder pods announce pool claims, if the node takes any
+   * @param formatRandom whether the filter also takes devices that hold only random bytes
    */
   public DiskWatcher(
-      DeclaredDisks declared, Optional<Path> claims, Handover handover, DiskReporter reporter) {
+      DeclaredDisks declared,
+      Optional<Path> claims,
+      boolean formatRandom,
+      Handover handover,
+      DiskReporter reporter) {
+    this.randomPending = formatRandom;
     this.claims = claims;
     this.claim = new ClaimWatcher(handover, declared.classes());
     this.declared = declared;
@@ -65,7 +72,10 @@ public final class DiskWatcher implements AutoCloseable {
   private void look() {
     try {
       if (claims.isPresent()) {
-        reporter.claim(claim.step(AttachedClaim.find(claims.get())));
+        reporter.claim(claim.step(AttachedClaim.find(claims.get()), reporter.newClaim()));
+      }
+      if (randomPending) {
+        randomPending = !new RandomDevices(handover, disks).format();
       }
       boolean changed = applyDeclaration();
       Set<Path> own =

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,8 +18,10 @@ record FrontEndCheck(Path root, String release) {
   private static final int CAP_SYS_MODULE = 16;
 
   Check run(String subject) {
-    String frontEnd = hasUblk() ? "ublk" : allowsNbd() && hasNbd() ? "nbd" : "fuse";
-    if (frontEnd.equals("fuse") && allowsNbd() && isInstalled("nbd")) {
+    boolean drivers = !isSysReadOnly();
+    String frontEnd =
+        drivers && hasUblk() ? "ublk" : drivers && allowsNbd() && hasNbd() ? "nbd" : "fuse";
+    if (frontEnd.equals("fuse") && drivers && allowsNbd() && isInstalled("nbd")) {
       return Check.advised(
           subject,
           "front-end",
@@ -33,7 +36,15 @@ record FrontEndCheck(Path root, String release) {
         !frontEnd.equals("fuse") || isAtLeast(6, 9),
         frontEnd,
         "A crash of the node daemon would break this node's mounts; a graceful restart keeps them."
-            + " Use Linux 6.9 or newer, or Linux 5.10 or newer with the nbd module.");
+            + " Use Linux 6.9 or newer, or Linux 5.10 or newer with the nbd module and a writable"
+            + " /sys.");
+  }
+
+  /** As in kind. The last mount on a path hides the others. */
+  private boolean isSysReadOnly() {
+    List<String> mounts =
+        read("proc/self/mounts").lines().filter(it -> it.contains(" /sys sysfs ")).toList();
+    return !mounts.isEmpty() && mounts.getLast().contains(" sysfs ro");
   }
 
   /** I/O on a stalled volume waits uninterruptibly, whichever front-end serves it. */

@@ -152,6 +152,10 @@ public final class NodeProbes {
         return new Result(
             parse(node, kubernetes.text(pod + "/log")), status.path("hostIP").asText());
       }
+      String message = state.at("/waiting/message").asText();
+      if (message.contains("not a shared mount")) {
+        return new Result(notShared(node), "");
+      }
       String reason =
           state.at("/waiting/reason").asText(status.path("message").asText("timed out"));
       if (PULL_ERRORS.contains(reason)
@@ -174,6 +178,17 @@ public final class NodeProbes {
     } catch (IOException | IllegalArgumentException unexpected) {
       return notRun(node, log.strip());
     }
+  }
+
+  private static List<Check> notShared(String node) {
+    return List.of(
+        Check.required(
+            node,
+            "mounts",
+            false,
+            "not shared, so no volume could be mounted for a pod",
+            "Run 'mount --make-rshared /' on the node. For k3d, create the cluster with"
+                + " K3D_FIX_MOUNTS=1."));
   }
 
   private static List<Check> notRun(String node, String reason) {

@@ -68,4 +68,13 @@ final class FrontEndCheckTest {
     write("proc/sys/kernel/hung_task_panic", "1\n");
     assertThat(check.stalls("node").remedy()).contains("kernel.hung_task_panic");
   }
+
+  @Test
+  void aReadOnlySysLeavesFuse() throws IOException {
+    String both = "kernel/drivers/block/nbd.ko:\nkernel/drivers/block/ublk_drv.ko:\n";
+    write("proc/self/mounts", "sysfs /sys sysfs ro,nosuid,nodev 0 0\n");
+    assertThat(predict("6.18.0", both)).isEqualTo("fuse ok");
+    write("proc/self/mounts", "sysfs /sys sysfs ro 0 0\nsysfs /sys sysfs rw,nosuid 0 0\n");
+    assertThat(predict("6.18.0", both)).isEqualTo("ublk ok");
+  }
 }
