@@ -17,6 +17,8 @@ README = TOP / "README.md"
 CONTENTS = DOCS / "contents.md"
 RELATIVE_LINK = re.compile(r"(?<=\]\()(?![a-z]+:)[^)#\s]+")
 SECTIONS = {"guides": "Operate", "reference": "Look up", "internals": "Design"}
+# Released versions link to these pages. Each holds only a link to its new place.
+MOVED = {"guides/standby.md", "guides/switchover.md"}
 
 
 def site_path(source: Path) -> str:
@@ -38,7 +40,7 @@ def on_config(config: Any) -> None:
     }
     listed = {page for pages in sections.values() for page in pages}
     for page in sorted(DOCS.rglob("*.md")):
-        if page != CONTENTS and site_path(page) not in listed:
+        if page != CONTENTS and site_path(page) not in listed | MOVED:
             sections[SECTIONS.get(page.parent.name, "Develop")].append(site_path(page))
     config.nav = ["index.md", *({title: pages} for title, pages in sections.items())]
 
@@ -62,3 +64,11 @@ def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
         return os.path.relpath(site_path(target), Path(page.file.src_uri).parent)
 
     return RELATIVE_LINK.sub(relocate, markdown)
+
+
+def on_post_page(output: str, page: Any, **_: Any) -> str:
+    """Redirects a page that has moved."""
+    if page.file.src_uri not in MOVED:
+        return output
+    address = re.findall(r'<a href="([^"#][^"]*)"', page.content)[0]
+    return output.replace("<head>", f'<head><meta http-equiv="refresh" content="0; url={address}">', 1)

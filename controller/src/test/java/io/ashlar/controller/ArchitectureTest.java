@@ -121,6 +121,23 @@ final class ArchitectureTest {
         .isEmpty();
   }
 
+  /** {@code Restores} calls these, so they would form a cycle with it. */
+  @Test
+  void theWorkOfRestoresDoesNotKnowItsEntryPoint() {
+    noClasses()
+        .that(
+            describe(
+                "do the work of restores",
+                in("backup.internal|internal.(restore|schedule|standby|mirror)")
+                    .and(in("internal.restore.RestoreOverClaim").negate())))
+        .should()
+        .dependOnClassesThat(describe("are Restores", in("backup.Restores")))
+        .check(CLASSES);
+    neverKnows(
+        "..internal.standby", "..internal.restore", "..internal.schedule", "..internal.mirror");
+    neverKnows("..internal.schedule", "..internal.restore", "..internal.mirror");
+  }
+
   @Test
   void stateIsPure() {
     neverKnows(

@@ -44,6 +44,7 @@ final class Documents {
       manifest.putIfAbsent("role", manifest.textNode(""));
       manifest.putIfAbsent("sameAs", manifest.textNode(""));
       manifest.putIfAbsent("hookFailure", manifest.textNode(""));
+      manifest.putIfAbsent("members", manifest.arrayNode());
       manifest.putIfAbsent("lineage", manifest.nullNode());
       manifest.putIfAbsent("intervalSeconds", manifest.nullNode());
       if (manifest.path("lineage") instanceof ObjectNode lineage) {

@@ -29,6 +29,8 @@ import java.util.TreeMap;
  * @param lineage absent up to 0.3.0
  * @param intervalSeconds the longest gap between its schedule's next runs; absent up to 0.3.0
  * @param hookFailure why a hook around its snapshot failed; absent from the JSON while empty
+ * @param members all that its mirror had at that time, as NAMESPACE/CLAIM or as names of volumes;
+ *     absent up to 0.5.0, and without a mirror
  */
 public record Manifest(
     @StoredAs("id") String id,
@@ -47,7 +49,9 @@ public record Manifest(
     @StoredAs(value = "intervalSeconds", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<Long> intervalSeconds,
     @StoredAs(value = "hookFailure", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        String hookFailure) {
+        String hookFailure,
+    @StoredAs(value = "members", since = 6) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> members) {
   /** The role of a backup whose volume was demoted, and takes no more writes. */
   public static final String FINAL = "final";
 
@@ -63,6 +67,39 @@ public record Manifest(
     sameAs = Objects.requireNonNullElse(sameAs, "");
     lineage = Objects.requireNonNullElse(lineage, Optional.empty());
     intervalSeconds = Objects.requireNonNullElse(intervalSeconds, Optional.empty());
+    members = List.copyOf(Objects.requireNonNullElse(members, List.of()));
+  }
+
+  /** With no members. */
+  public Manifest(
+      String id,
+      String name,
+      String schedule,
+      String group,
+      int groupSize,
+      Volume volume,
+      Point snapshot,
+      Content content,
+      String role,
+      String sameAs,
+      Optional<Lineage> lineage,
+      Optional<Long> intervalSeconds,
+      String hookFailure) {
+    this(
+        id,
+        name,
+        schedule,
+        group,
+        groupSize,
+        volume,
+        snapshot,
+        content,
+        role,
+        sameAs,
+        lineage,
+        intervalSeconds,
+        hookFailure,
+        List.of());
   }
 
   /** With no failed hook. */
@@ -258,7 +295,8 @@ public record Manifest(
         sameAs,
         lineage,
         intervalSeconds,
-        hookFailure);
+        hookFailure,
+        members);
   }
 
   Manifest with(Content next) {
@@ -275,7 +313,8 @@ public record Manifest(
         sameAs,
         lineage,
         intervalSeconds,
-        hookFailure);
+        hookFailure,
+        members);
   }
 
   public Manifest withSwitchover(String nextRole, String nextSameAs) {
@@ -292,7 +331,8 @@ public record Manifest(
         nextSameAs,
         lineage,
         intervalSeconds,
-        hookFailure);
+        hookFailure,
+        members);
   }
 
   public Manifest withHistory(Optional<Lineage> nextLineage, Optional<Long> nextIntervalSeconds) {
@@ -309,7 +349,8 @@ public record Manifest(
         sameAs,
         nextLineage,
         nextIntervalSeconds,
-        hookFailure);
+        hookFailure,
+        members);
   }
 
   public Manifest withHookFailure(String next) {
@@ -326,6 +367,25 @@ public record Manifest(
         sameAs,
         lineage,
         intervalSeconds,
+        next,
+        members);
+  }
+
+  public Manifest withMembers(List<String> next) {
+    return new Manifest(
+        id,
+        name,
+        schedule,
+        group,
+        groupSize,
+        volume,
+        snapshot,
+        content,
+        role,
+        sameAs,
+        lineage,
+        intervalSeconds,
+        hookFailure,
         next);
   }
 

@@ -22,6 +22,7 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     OPERATIONS("ClusterSimMain", "runOperationsSeed", 10),
     DRAINS("ClusterSimMain", "runDrainsSeed", 10),
     MIXED("ClusterSimMain", "runMixedSeed", 10),
+    ROLES("ClusterSimMain", "runRolesSeed", 100),
     CLONES("ClusterSimMain", "runClonesSeed", 20),
     FAMILIES("ClusterSimMain", "runFamiliesSeed", 20),
     TARGETS("ClusterSimMain", "runTargetsSeed", 20),

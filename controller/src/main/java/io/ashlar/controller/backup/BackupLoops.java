@@ -128,6 +128,7 @@ public final class BackupLoops implements AutoCloseable {
       targets.forgetDeletedTargets();
     }
     if (!isActive()) {
+      mirrors.forget();
       return;
     }
     Catalog catalog = context.catalog();

@@ -1,11 +1,16 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.controller.backup.internal.BackupSnapshots;
+import io.ashlar.controller.backup.internal.RestoreVolumes;
+import io.ashlar.controller.internal.mirror.MirrorAdmission;
 import io.ashlar.controller.internal.mirror.MirrorClaims;
+import io.ashlar.controller.internal.mirror.MirrorCoverage;
 import io.ashlar.controller.internal.mirror.MirrorFailover;
 import io.ashlar.controller.internal.mirror.MirrorFollower;
-import io.ashlar.controller.internal.mirror.MirrorHandover;
+import io.ashlar.controller.internal.mirror.MirrorPrimarySteps;
 import io.ashlar.controller.internal.mirror.MirrorReconciler;
+import io.ashlar.controller.internal.mirror.MirrorResync;
+import io.ashlar.controller.internal.mirror.MirrorStandbySteps;
 import io.ashlar.controller.internal.mirror.Mirrors;
 import io.ashlar.controller.internal.repository.Browser;
 import io.ashlar.controller.internal.repository.DamageMarks;
@@ -28,9 +33,12 @@ import io.ashlar.controller.internal.schedule.ScheduleExpiry;
 import io.ashlar.controller.internal.schedule.ScheduleRunner;
 import io.ashlar.controller.internal.standby.FinalBackups;
 import io.ashlar.controller.internal.standby.MirrorHolds;
+import io.ashlar.controller.internal.standby.MirrorMembers;
+import io.ashlar.controller.internal.standby.Promotions;
 import io.ashlar.controller.internal.standby.Succession;
 import io.ashlar.controller.internal.standby.SwitchoverSteps;
 import io.ashlar.controller.internal.standby.Switchovers;
+import io.ashlar.controller.internal.standby.WriterAdmission;
 import io.ashlar.controller.internal.tenancy.DataAccess;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
@@ -73,42 +81,97 @@ record BackupWiring(BackupContext context) {
     return new MirrorHolds(context.catalog(), context.histories());
   }
 
+  MirrorMembers mirrorMembers() {
+    return new MirrorMembers(context.cluster(), context.catalog(), context.environment());
+  }
+
   Mirrors mirrors() {
     return new Mirrors(
-        context.cluster(), context.catalog(), context.services().claimObjects().isPresent());
+        context.cluster(),
+        context.catalog(),
+        context.environment(),
+        new Targets(context),
+        mirrorAdmission(),
+        context::deadline,
+        context.services().claimObjects().isPresent());
+  }
+
+  MirrorAdmission mirrorAdmission() {
+    return new MirrorAdmission(context.catalog(), context.histories(), writerAdmission());
   }
 
   MirrorReconciler mirrorReconciler(BackupSnapshots snapshots) {
-    Restores restores = new Restores(context);
     MirrorClaims claims =
         new MirrorClaims(
             context.catalog(),
-            restores,
+            restoreVolumes(),
+            restoreToClaim(),
             context.services().records(),
             context.services().claimObjects());
+    MirrorResync resync =
+        new MirrorResync(
+            context.cluster(),
+            context.catalog(),
+            context.histories(),
+            restoreVolumes(),
+            switchovers(),
+            succession(),
+            new Targets(context),
+            context::deadline,
+            context.events());
     return new MirrorReconciler(
         context.cluster(),
         context.catalog(),
-        context.histories(),
-        new Targets(context),
         context.environment(),
-        new MirrorFollower(context.catalog(), switchovers(), snapshots, claims),
-        new MirrorFailover(
+        new Targets(context),
+        new MirrorStandbySteps(
             context.catalog(),
-            context.services().records(),
-            restores,
-            new Backups(context),
-            succession(),
-            claims,
-            context.events()),
-        new MirrorHandover(
-            restores,
-            switchovers(),
-            new Targets(context),
             context.histories(),
-            mirrorHolds(),
-            context::deadline,
-            context.events()));
+            mirrorAdmission(),
+            new MirrorFollower(context.catalog(), switchovers(), snapshots, claims),
+            new MirrorFailover(
+                context.catalog(),
+                context.services().records(),
+                promotions(),
+                new Backups(context),
+                succession(),
+                claims,
+                context.events()),
+            resync),
+        new MirrorPrimarySteps(
+            mirrorAdmission(),
+            new MirrorCoverage(context.cluster(), context.catalog(), new Schedules(context)),
+            switchovers(),
+            promotions(),
+            resync));
+  }
+
+  Promotions promotions() {
+    return new Promotions(
+        context.cluster(),
+        context.catalog(),
+        context.histories(),
+        restoreVolumes(),
+        switchovers(),
+        finalBackups(),
+        new Targets(context),
+        context.events());
+  }
+
+  RestoreVolumes restoreVolumes() {
+    return new RestoreVolumes(
+        context.cluster(),
+        context.catalog(),
+        context.movers(),
+        context.credentials(),
+        context.services().records(),
+        context.services().volumes(),
+        new Backups(context),
+        context::deadline);
+  }
+
+  WriterAdmission writerAdmission() {
+    return new WriterAdmission(context.catalog(), context.histories());
   }
 
   NamespacePlanner namespacePlanner(Predicate<VolumeRecord> bound) {
@@ -147,7 +210,7 @@ record BackupWiring(BackupContext context) {
         context.services().volumes(),
         context::deadline,
         drills(),
-        new Restores(context));
+        restoreVolumes());
   }
 
   Drills drills() {
@@ -191,7 +254,7 @@ record BackupWiring(BackupContext context) {
         context::deadline,
         new Backups(context),
         drills(),
-        new Restores(context),
+        restoreVolumes(),
         switchoverSteps(snapshots),
         switchovers(),
         new Targets(context),
@@ -238,7 +301,8 @@ record BackupWiring(BackupContext context) {
             snapshots,
             new Backups(context),
             new Targets(context)),
-        new HookLanes(context.cluster().platform(), leads));
+        new HookLanes(context.cluster().platform(), leads),
+        mirrorMembers());
   }
 
   SnapshotBackups snapshotBackups() {
@@ -248,7 +312,7 @@ record BackupWiring(BackupContext context) {
         context.services().records(),
         context.services().volumes(),
         new Backups(context),
-        new Restores(context),
+        restoreVolumes(),
         new Targets(context));
   }
 
@@ -259,7 +323,12 @@ record BackupWiring(BackupContext context) {
 
   SwitchoverSteps switchoverSteps(BackupSnapshots snapshots) {
     return new SwitchoverSteps(
-        context.catalog(), new Backups(context), succession(), switchovers(), snapshots);
+        context.catalog(),
+        new Backups(context),
+        succession(),
+        switchovers(),
+        writerAdmission(),
+        snapshots);
   }
 
   Switchovers switchovers() {
@@ -269,8 +338,9 @@ record BackupWiring(BackupContext context) {
         context.credentials(),
         context::deadline,
         new Backups(context),
-        new Restores(context),
+        restoreVolumes(),
         succession(),
+        writerAdmission(),
         new Targets(context));
   }
 
@@ -285,7 +355,7 @@ record BackupWiring(BackupContext context) {
 
   RestoreToClaim restoreToClaim() {
     return new RestoreToClaim(
-        new Restores(context),
+        restoreVolumes(),
         context.services().records(),
         context.environment(),
         context.services().claimObjects());

@@ -66,8 +66,12 @@ public record Backups(BackupContext context) {
   public void createTaken(
       Request request, String group, Function<VolumeRecord, String> hookFailure) {
     request.volumes().forEach(it -> Exclusion.require(it, Exclusion.Request.BACKUP));
+    List<String> members = members(request);
     for (VolumeRecord volume : request.volumes()) {
-      Manifest draft = draft(request, volume, group, "").withHookFailure(hookFailure.apply(volume));
+      Manifest draft =
+          draft(request, volume, group, "")
+              .withMembers(members)
+              .withHookFailure(hookFailure.apply(volume));
       BackupRecord wanted = BackupRecord.wanted(request.target(), draft, request.options());
       BackupRecord backup =
           SnapshotChanges.taken(volume, wanted.snapshotName(), false)
@@ -99,19 +103,22 @@ public record Backups(BackupContext context) {
       }
     }
     requireNoPartialGroup(request, volumes);
+    List<String> members = members(request);
     List<BackupRecord> created = new ArrayList<>();
     for (VolumeRecord volume : volumes) {
       // Random, so that a reused name never finds an old snapshot.
+      String group =
+          created.isEmpty()
+              ? BackupRecord.SNAPSHOT_PREFIX + context.cluster().randomId()
+              : created.getFirst().manifest().group();
       created.add(
-          create(
-              request,
-              volume,
-              created.isEmpty()
-                  ? BackupRecord.SNAPSHOT_PREFIX + context.cluster().randomId()
-                  : created.getFirst().manifest().group(),
-              role));
+          create(request, volume, draft(request, volume, group, role).withMembers(members)));
     }
     return created;
+  }
+
+  private List<String> members(Request request) {
+    return context.wiring().mirrorMembers().declaredFor(request.volumes(), request.target());
   }
 
   /** A member cannot be added to a group whose instant has passed. */
@@ -160,8 +167,7 @@ public record Backups(BackupContext context) {
         intervalSeconds(request.schedule()));
   }
 
-  private BackupRecord create(Request request, VolumeRecord volume, String group, String role) {
-    Manifest draft = draft(request, volume, group, role);
+  private BackupRecord create(Request request, VolumeRecord volume, Manifest draft) {
     String name = draft.name();
     String key = VolumeKeys.ofName(name);
     Records<BackupRecord> records = context.catalog().backups;

@@ -123,7 +123,9 @@ public record Images(BackupContext context) {
     String needed = String.valueOf(layout.sectorBytes());
     if (chosen.isEmpty() && !needed.equals(SECTOR_SIZE.in(volume.spec().settings()))) {
       var _ =
-          new Restores(context)
+          context
+              .wiring()
+              .restoreVolumes()
               .update(
                   volume,
                   now -> {
@@ -198,7 +200,9 @@ public record Images(BackupContext context) {
                 var _ = context.deadline().pause(Duration.ofMillis(200));
               } // a clean close spares the fence
             });
-    return new Restores(context)
+    return context
+        .wiring()
+        .restoreVolumes()
         .update(
             volume,
             now -> RestoreChanges.active(now).isPresent() ? RestoreChanges.imported(now) : now);

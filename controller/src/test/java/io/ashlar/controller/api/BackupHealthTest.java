@@ -240,7 +240,7 @@ final class BackupHealthTest {
   }
 
   @Test
-  void aStandbyReportsTheDamagedBackupThatItSkipsAlsoWhenPromoted() throws Exception {
+  void aStandbyReportsADamagedBackupAndSkipsItOnlyWhenToldTo() throws Exception {
     String first = foreign(1, Duration.ofMinutes(1));
     standbyOf(first);
     mover.outcome = _ -> State.DAMAGED;
@@ -251,6 +251,10 @@ final class BackupHealthTest {
     assertThat(api.get("/restores/s").text("message")).contains("'hourly-2' is damaged");
 
     ok("POST", "/restores/s/promote", "{}");
+    await(() -> api.get("/restores/s").text("message").contains("With --now"));
+    assertThat(api.get("/restores/s").text("state")).isNotEqualTo("done");
+
+    ok("POST", "/restores/s/promote", "{\"now\":true}");
     awaitField("/restores/s", "state", "done");
     JsonNode promoted = api.get("/restores/s").body();
     assertThat(promoted.path("applied").asText()).isEqualTo(first);

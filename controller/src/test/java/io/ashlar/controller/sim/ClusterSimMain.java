@@ -126,6 +126,11 @@ public final class ClusterSimMain {
     run(seed, Preset.TARGETS);
   }
 
+  static void runRolesSeed(long seed) {
+    captureLog(false);
+    run(seed, Preset.ROLES);
+  }
+
   static void runMixedSeed(long seed) {
     captureLog(false);
     run(seed, Preset.MIXED);

@@ -176,4 +176,108 @@ final class MirrorRefusalsTest {
     assertThat(west.reports("MirrorLagging")).isTrue();
     assertThat(west.status().lag().orElseThrow()).isGreaterThan(Duration.ofMinutes(4));
   }
+
+  @Test
+  void aSwitchoverRefusesToReturnToTheDataFromBeforeAFailover() {
+    east.create(MirrorSpec.PRIMARY);
+    var _ = writeAndMirror();
+    var _ = promote(MirrorSpec.LATEST, false);
+    Map<String, Long> tokens = west.write();
+    west.stopApplication();
+    west.request(it -> it.demote(NAME, false));
+    west.awaitPhase(Phase.DEMOTED);
+
+    assertThat(
+            first.refusal(
+                () -> first.restores().mirrors().promote(NAME, MirrorSpec.SWITCHOVER, false)))
+        .hasValueSatisfying(it -> assertThat(it).contains("mirror demote shop --resync"));
+    assertThat(east.reports("SplitBrain")).isTrue();
+
+    east.stopApplication();
+    east.request(it -> it.demote(NAME, true));
+    east.awaitPhase(Phase.STANDBY);
+    east.request(it -> it.promote(NAME, MirrorSpec.SWITCHOVER, false));
+    east.awaitPhase(Phase.PRIMARY);
+    assertThat(east.read()).isEqualTo(tokens);
+  }
+
+  @Test
+  void aResyncUndoesAFailover() {
+    east.create(MirrorSpec.PRIMARY);
+    var _ = writeAndMirror();
+    var _ = promote(MirrorSpec.LATEST, false);
+    var _ = west.write();
+    Map<String, Long> tokens = east.write();
+    east.schedule(true, false);
+    west.await("a report of the fork", it -> it.message().contains("--resync"));
+
+    west.stopApplication();
+    west.request(it -> it.demote(NAME, true));
+    west.awaitFreshData(east);
+    east.await("the end of the fork", it -> !it.stuck());
+    assertThat(east.reports("SplitBrain")).isFalse();
+    assertThat(promote(MirrorSpec.LATEST, false)).isEqualTo(tokens);
+  }
+
+  @Test
+  void aRewindStartsABackupAndAFailoverWaitsForIt() {
+    east.create(MirrorSpec.PRIMARY);
+    Map<String, Long> good = writeAndMirror();
+    VolumeId db = east.claims().get("db");
+    String snapshot = first.snapshot(db);
+    var _ = first.write(db);
+    String bad = target.manifests.get(backUpGroup().getFirst()).group();
+    west.await("the bad data", it -> it.held().orElseThrow().id().equals(bad));
+    east.stopApplication();
+    first.call(() -> first.client().rewind(db, snapshot));
+    assertThat(first.awaitRewind(db)).isEmpty();
+    timeline.run(Duration.ofSeconds(10));
+
+    assertRefused(MirrorSpec.LATEST, "has discarded");
+    east.interval = Duration.ofDays(1);
+    east.schedule(true, false);
+    west.awaitPhase(Phase.PRIMARY);
+    assertThat(west.read()).isEqualTo(good);
+  }
+
+  @Test
+  void aClaimThatIsCreatedAfterTheDemotionJoinsItsInstant() {
+    east.create(MirrorSpec.PRIMARY);
+    var _ = writeAndMirror();
+    Map<String, Long> tokens = east.write();
+    east.stopApplication();
+    east.request(it -> it.demote(NAME, false));
+    east.awaitPhase(Phase.DEMOTED);
+    var _ = east.addClaim("late");
+    west.await("the late claim", it -> it.held().orElseThrow().names().contains("late"));
+
+    assertThat(promote(MirrorSpec.SWITCHOVER, false)).containsAllEntriesOf(tokens).hasSize(3);
+  }
+
+  @Test
+  void aPrimaryManifestInAnEmptyClusterWaits() {
+    west.request(it -> it.delete(NAME));
+    var _ = east.write();
+    var _ = backUpGroup();
+    west.create(MirrorSpec.PRIMARY);
+
+    west.await("a refusal", it -> it.stuck() && it.message().contains("db, db-log"));
+    assertThat(west.stored().orElseThrow().phase()).isEqualTo(Phase.NEW);
+  }
+
+  @Test
+  void standbysThatKeepWaitingAreReported() {
+    east.create(MirrorSpec.PRIMARY);
+    var _ = writeAndMirror();
+    east.stopApplication();
+    east.request(it -> it.demote(NAME, false));
+    var _ = promote(MirrorSpec.SWITCHOVER, false);
+    west.stopApplication();
+    west.request(it -> it.demote(NAME, false));
+    east.awaitPhase(Phase.STANDBY);
+    east.request(it -> it.promote(NAME, MirrorSpec.SWITCHOVER, false));
+    west.awaitPhase(Phase.STANDBY);
+
+    west.await("a report", it -> it.stuck() && it.message().contains("no progress"));
+  }
 }

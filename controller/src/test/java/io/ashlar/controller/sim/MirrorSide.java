@@ -22,12 +22,14 @@ import java.util.function.Predicate;
 /** One of the two clusters of a mirrored application, as its users see it. */
 final class MirrorSide {
   static final String NAME = "shop";
-  static final Duration INTERVAL = Duration.ofSeconds(30);
 
   private static final RecordCodec<MirrorRecord> CODEC = new RecordCodec<>(MirrorRecord.class);
 
   final ModelSite site;
   private final Timeline timeline;
+
+  /** Of its schedule. */
+  Duration interval = Duration.ofSeconds(30);
 
   /** Before its controllers start. */
   MirrorSide(ModelSite site, Timeline timeline) {
@@ -45,11 +47,11 @@ final class MirrorSide {
   void schedule(boolean group, boolean suspend) {
     ScheduleSpec spec =
         new ScheduleSpec(
-            "@every %ds".formatted(INTERVAL.toSeconds()),
+            "@every %ds".formatted(interval.toSeconds()),
             "",
             ModelSite.TARGET,
             ModelSite.NAMESPACE,
-            "",
+            "backup=yes",
             List.of(),
             group,
             6,
@@ -113,6 +115,13 @@ final class MirrorSide {
   /** By claim. */
   Map<String, VolumeId> claims() {
     return new TreeMap<>(site.workloads.bound);
+  }
+
+  /** Without those of standbys and demoted volumes. */
+  Map<String, VolumeId> writableClaims() {
+    Map<String, VolumeId> claims = claims();
+    claims.values().retainAll(writable().stream().map(VolumeRecord::id).toList());
+    return claims;
   }
 
   VolumeId addClaim(String claim) {

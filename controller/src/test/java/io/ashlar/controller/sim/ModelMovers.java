@@ -9,8 +9,6 @@ import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.JobStatus.State;
 import io.ashlar.control.v1.ListManifestsRequest;
-import io.ashlar.control.v1.ManifestRef;
-import io.ashlar.control.v1.ManifestText;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.ReadFilesReply;
 import io.ashlar.control.v1.ReadFilesRequest;
@@ -120,25 +118,8 @@ final class ModelMovers implements NodeChannels {
                   .build());
       case ListManifestsRequest _ when listingFails ->
           throw Status.FAILED_PRECONDITION.withDescription("access denied").asRuntimeException();
-      case ListManifestsRequest _ ->
-          target.manifests.values().stream()
-              .filter(_ -> !unmounted)
-              .<Object>map(
-                  it ->
-                      ManifestRef.newBuilder()
-                          .setVolumeId(it.volume().id())
-                          .setBackupId(it.id())
-                          .setOpen(target.open.contains(it.id()))
-                          .build())
-              .toList();
-      case ReadManifestRequest read ->
-          List.of(
-              ManifestText.newBuilder()
-                  .setJson(
-                      Optional.ofNullable(target.manifests.get(read.getManifest().getBackupId()))
-                          .map(Manifest::toJson)
-                          .orElse(""))
-                  .build());
+      case ListManifestsRequest listing -> unmounted ? List.of() : target.list(listing);
+      case ReadManifestRequest read -> List.of(target.read(read.getManifest().getBackupId()));
       default -> throw new Violation("%s is not modelled", request.method());
     };
   }

@@ -4,8 +4,6 @@ import com.google.protobuf.Message;
 import io.ashlar.control.v1.BackupAgentGrpc;
 import io.ashlar.control.v1.JobRef;
 import io.ashlar.control.v1.JobSpec;
-import io.ashlar.control.v1.ListManifestsRequest;
-import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
 import io.ashlar.control.v1.ReadManifestRequest;
 import io.ashlar.control.v1.TargetAccess;
@@ -32,13 +30,12 @@ final class ModelRepositories implements NodeChannels {
   /** A repository, which several sites may share. */
   static final class Bucket {
     final ModelTarget content = new ModelTarget();
-    final Set<String> notes = new TreeSet<>();
 
     /** Backups whose manifests vanished without a tombstone. */
     final Set<String> vanished = new TreeSet<>();
 
     /** Backups whose manifests are corrupt. */
-    final Set<String> unreadable = new TreeSet<>();
+    final Set<String> unreadable = content.unreadable;
 
     boolean lost;
 
@@ -48,7 +45,7 @@ final class ModelRepositories implements NodeChannels {
       copy.content.tokens.putAll(content.tokens);
       copy.content.storedBytes.putAll(content.storedBytes);
       copy.content.damaged.addAll(content.damaged);
-      copy.notes.addAll(notes);
+      copy.content.notes.addAll(content.notes);
       return copy;
     }
   }
@@ -110,27 +107,9 @@ final class ModelRepositories implements NodeChannels {
       case ReadManifestRequest read
           when bucket.vanished.contains(read.getManifest().getBackupId()) ->
           replies.set(0, ManifestText.newBuilder().setLost(true).build());
-      case ReadManifestRequest read
-          when bucket.unreadable.contains(read.getManifest().getBackupId()) ->
-          replies.set(0, ManifestText.newBuilder().setDamage("a manifest is corrupt").build());
-      case ListManifestsRequest listing -> {
-        bucket.notes.addAll(listing.getAddNotesList());
-        replies.replaceAll(it -> withNotes((ManifestRef) it, bucket));
-      }
       default -> {}
     }
     return replies;
-  }
-
-  private static ManifestRef withNotes(ManifestRef ref, Bucket bucket) {
-    String prefix = ref.getVolumeId() + "/";
-    return ref.toBuilder()
-        .addAllNotes(
-            bucket.notes.stream()
-                .filter(it -> it.startsWith(prefix))
-                .map(it -> it.substring(prefix.length()))
-                .toList())
-        .build();
   }
 
   @SuppressWarnings("unchecked")

@@ -1,6 +1,9 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.ListManifestsRequest;
+import io.ashlar.control.v1.ManifestRef;
+import io.ashlar.control.v1.ManifestText;
 import io.ashlar.control.v1.RepositoryKey;
 import io.ashlar.control.v1.SyncKeysReply;
 import io.ashlar.control.v1.SyncKeysRequest;
@@ -29,6 +32,41 @@ final class ModelTarget {
   final Map<String, Long> storedBytes = new HashMap<>();
   final Map<String, Long> tokens = new HashMap<>();
   final Set<String> damaged = new TreeSet<>();
+
+  /** Backups whose manifests are corrupt. */
+  final Set<String> unreadable = new TreeSet<>();
+
+  /** Each as VOLUME/NOTE. */
+  final Set<String> notes = new TreeSet<>();
+
+  List<Object> list(ListManifestsRequest request) {
+    notes.addAll(request.getAddNotesList());
+    List<Object> refs = new ArrayList<>();
+    for (Manifest backup : manifests.values()) {
+      String prefix = backup.volume().id() + "/";
+      refs.add(
+          ManifestRef.newBuilder()
+              .setVolumeId(backup.volume().id())
+              .setBackupId(backup.id())
+              .setOpen(open.contains(backup.id()))
+              .addAllNotes(
+                  notes.stream()
+                      .filter(it -> it.startsWith(prefix))
+                      .map(it -> it.substring(prefix.length()))
+                      .toList())
+              .build());
+    }
+    return refs;
+  }
+
+  ManifestText read(String backup) {
+    if (unreadable.contains(backup)) {
+      return ManifestText.newBuilder().setDamage("a manifest is corrupt").build();
+    }
+    return ManifestText.newBuilder()
+        .setJson(manifests.containsKey(backup) ? manifests.get(backup).toJson() : "")
+        .build();
+  }
 
   SyncKeysReply syncKeys(SyncKeysRequest request) {
     if (request.hasAdd()

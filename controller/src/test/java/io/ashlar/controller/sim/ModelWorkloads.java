@@ -43,6 +43,9 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
   /** The claims of other namespaces, by NAMESPACE/NAME. */
   final Map<String, VolumeId> elsewhere = new TreeMap<>();
 
+  /** The claims that no selector matches. */
+  final Set<String> unlabelled = new HashSet<>();
+
   /** Records may be from a backup of the store. */
   boolean recovering;
 
@@ -428,7 +431,10 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
   @Override
   public List<VolumeId> claimedVolumes(String namespace, String selector) {
-    return List.copyOf(bound.values());
+    return bound.keySet().stream()
+        .filter(it -> selector.isEmpty() || !unlabelled.contains(it))
+        .map(bound::get)
+        .toList();
   }
 
   @Override

@@ -14,13 +14,14 @@ enum Preset {
   MIGRATIONS,
   NETWORK,
   MIRRORS,
+  ROLES,
   ADOPTIONS,
   EXPAND,
   CLOUD;
 
   /** A second one doubles the cost, and matters only where controllers fail over. */
   int controllers() {
-    return this == MIXED || this == FAMILIES || this == TARGETS ? 1 : 2;
+    return this == MIXED || this == FAMILIES || this == TARGETS || this == ROLES ? 1 : 2;
   }
 
   Runnable scenario(ClusterRun run) {
@@ -34,6 +35,7 @@ enum Preset {
       case TARGETS -> new TargetScenario(run)::run;
       case MIGRATIONS -> new MigrationScenario(run)::run;
       case MIRRORS -> new MirrorScenario(run)::run;
+      case ROLES -> new RoleScenario(run)::run;
       case NETWORK -> new NetworkScenario(run)::run;
       case ADOPTIONS -> new AdoptionScenario(run)::run;
       case CLOUD -> new PoolClaimScenario(run)::run;

@@ -1,10 +1,13 @@
 package io.ashlar.internal.text;
 
+import io.ashlar.seal.DataKey;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /** The lines of a key file, each of which is one wrapping key. */
 public final class KeyLines {
@@ -17,6 +20,16 @@ public final class KeyLines {
         .filter(it -> !it.isEmpty())
         .distinct()
         .toList();
+  }
+
+  /** The id by which a wrapped key names this one; empty if the line is no key. */
+  public static Optional<String> id(String line) {
+    try {
+      byte[] key = Base64.getDecoder().decode(line);
+      return key.length == DataKey.BYTES ? Optional.of(new DataKey(key).check()) : Optional.empty();
+    } catch (IllegalArgumentException notBase64) {
+      return Optional.empty();
+    }
   }
 
   /** Shows possession of a key without revealing it. Unlike the key's id, it is stored nowhere. */

@@ -105,6 +105,10 @@ public enum Feature {
   AZURE_WORKLOAD_IDENTITY(5),
   /** Mirrors of applications, and the baseline of a failover. */
   MIRRORS(5),
+  /** A manifest lists the members of its volume's mirror. */
+  MIRROR_MEMBERS(6),
+  /** Every promotion is noted in the target, with the backup that it began with. */
+  TAKEOVER_NOTES(6),
   /** The cluster records which of its keys a user has saved. */
   KEY_COPIES(5),
   /** A node records the NBD devices that its kernel cannot identify. */

@@ -24,6 +24,15 @@ public record Branch(
   /** A point, and since when the volume is known to have had its content. */
   record State(RestorePoint point, long sinceMillis) {}
 
+  /** A promoted standby of the source that has no backup yet. */
+  static Branch noted(Branch source, String cluster, String volume) {
+    return new Branch(
+        volume,
+        Lineage.root(cluster).from(source.volume(), 0, true, source.lineage().cluster()),
+        Optional.empty(),
+        List.of());
+  }
+
   @Override
   public long tipMillis() {
     return points.getLast().millis();
@@ -69,7 +78,7 @@ public record Branch(
     return backups().flatMap(it -> it.notes().stream()).toList();
   }
 
-  boolean wasPromotedFrom(Branch other) {
+  public boolean wasPromotedFrom(Branch other) {
     return lineage.promoted() && lineage.predecessor().equals(other.volume);
   }
 
@@ -110,5 +119,16 @@ public record Branch(
   /** Whether a rollback has discarded the point's writes from the volume's last content. */
   public boolean isDiscarded(RestorePoint point) {
     return upTo(Lineage.EVERYTHING, it -> it.number() == point.number()).isEmpty();
+  }
+
+  /** The newest point that no rollback has discarded. */
+  public Optional<RestorePoint> newestKept() {
+    return upTo(Lineage.EVERYTHING, _ -> true);
+  }
+
+  /** Its backups without those that a rollback has discarded, oldest first. */
+  public List<BackupRecord> keptBackups() {
+    List<Reversion> reversions = reversions();
+    return backups().filter(it -> !Reversion.isDiscarded(it.snapshot(), reversions)).toList();
   }
 }

@@ -81,7 +81,10 @@ public record ClaimHistory(String cluster, List<Branch> branches) {
 
   /** A volume in another cluster that continues the head's data, and has no backup yet. */
   public Optional<Branch> promotedFrom(Branch head) {
-    return rivalsOf(head).stream().filter(Branch::isOnlyNoted).findFirst();
+    Divergence divergence = new Divergence(this, head);
+    return branches.stream()
+        .filter(it -> it.isOnlyNoted() && !head.covers(it) && divergence.sharesRole(it))
+        .findFirst();
   }
 
   /**
@@ -167,28 +170,6 @@ public record ClaimHistory(String cluster, List<Branch> branches) {
         .max(Comparator.comparingLong(Branch.State::sinceMillis))
         .or(() -> own)
         .map(Branch.State::point);
-  }
-
-  /**
-   * The volumes of other clusters that take writes beside this one, though one was the other's
-   * standby.
-   */
-  public List<Branch> rivalsOf(Branch writer) {
-    return branches.stream()
-        .filter(
-            it ->
-                !isOwn(it)
-                    && (it.hasData() || it.isOnlyNoted())
-                    && !it.isHandedOver()
-                    && !writer.covers(it))
-        .filter(
-            it ->
-                it.wasPromotedFrom(writer)
-                    || writer.wasPromotedFrom(it)
-                    || (it.lineage().promoted()
-                        && writer.lineage().promoted()
-                        && it.lineage().predecessor().equals(writer.lineage().predecessor())))
-        .toList();
   }
 
   /** The lineage of a volume that replaces these branches, as far as they are known now. */

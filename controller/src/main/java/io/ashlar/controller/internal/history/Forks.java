@@ -5,8 +5,11 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.model.VolumeParameter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the data that competes with a volume in use, and records an operator's choice. */
@@ -15,16 +18,57 @@ public record Forks(Histories histories) {
     return volume.visible() && RestoreChanges.unfinished(volume).isEmpty();
   }
 
-  /** See {@link ClaimHistory#rivalsOf}. */
-  public List<Branch> rivalsOf(VolumeRecord volume) {
+  /** The rivals of a volume that takes writes. */
+  public List<Rival> splitBrainOf(VolumeRecord volume) {
+    return isWritable(volume) ? rivalsOf(volume) : List.of();
+  }
+
+  /** Among the volumes that it has exchanged roles with. */
+  public List<Rival> rivalsOf(VolumeRecord volume) {
     String id = volume.id().value();
-    if (!isWritable(volume)
-        || (VolumeHistory.of(volume).lineage().filter(Lineage::promoted).isEmpty()
-            && histories.backups().withTerm().apply(VolumeHistory.successorTerm(id)).isEmpty())) {
+    boolean wasStandby = histories.lineageOf(volume).promoted();
+    if (!wasStandby
+        && histories.backups().withTerm().apply(VolumeHistory.successorTerm(id)).isEmpty()) {
       return List.of();
     }
-    ClaimHistory history = histories.around(volume);
-    return history.rivalsOf(history.branch(id).orElseThrow());
+    Divergence divergence = divergence(histories.around(volume), volume);
+    return divergence.rivals().stream().filter(it -> divergence.sharesRole(it.branch())).toList();
+  }
+
+  /**
+   * A member of a mirror also competes with every volume of its claim or name in the mirror's
+   * target, such as one that was restored instead of promoted.
+   */
+  public List<Rival> rivalsOfMember(VolumeRecord volume, String target) {
+    Divergence divergence = divergence(histories.withNamesakes(volume), volume);
+    return divergence.rivals().stream()
+        .filter(
+            rival ->
+                divergence.sharesRole(rival.branch())
+                    || rival.branch().backups().anyMatch(it -> it.isIn(target)))
+        .toList();
+  }
+
+  /** The volumes that have discarded their last writes in a resync, and are not superseded yet. */
+  public List<Branch> followersOf(VolumeRecord volume) {
+    Divergence divergence = divergence(histories.withNamesakes(volume), volume);
+    Set<String> rivals =
+        divergence.rivals().stream().map(it -> it.branch().volume()).collect(Collectors.toSet());
+    List<Branch> followers = new ArrayList<>();
+    for (Branch other : divergence.history().branches()) {
+      boolean resynced = other.isHandedOver() && other.isDiscarded(other.points().getLast());
+      if (resynced
+          && !divergence.history().isOwn(other)
+          && !rivals.contains(other.volume())
+          && !divergence.writer().covers(other)) {
+        followers.add(other);
+      }
+    }
+    return followers;
+  }
+
+  private static Divergence divergence(ClaimHistory history, VolumeRecord volume) {
+    return new Divergence(history, history.branch(volume.id().value()).orElseThrow());
   }
 
   /** The backups of its claim that appeared in its restore-from target after it was provisioned. */
@@ -57,13 +101,16 @@ public record Forks(Histories histories) {
     RestoreChanges.requireFinished(volume);
     List<Branch> others =
         Stream.concat(
-                rivalsOf(volume).stream(),
+                divergence(histories.withNamesakes(volume), volume).rivals().stream()
+                    .map(Rival::branch),
                 histories.ofClaim(Histories.claimOf(volume)).heads().stream())
             .filter(it -> it.record().isEmpty())
             .toList();
     Lineage lineage = histories.lineageOf(volume);
+    long ofStandby = lineage.sequence() + 1; // a note does not give it
     for (Branch other : others) {
-      lineage = lineage.superseding(other.volume(), other.lineage().sequence(), Lineage.EVERYTHING);
+      long sequence = other.isOnlyNoted() ? ofStandby : other.lineage().sequence();
+      lineage = lineage.superseding(other.volume(), sequence, Lineage.EVERYTHING);
     }
     return others.isEmpty() ? volume : VolumeHistory.withLineage(volume, lineage);
   }

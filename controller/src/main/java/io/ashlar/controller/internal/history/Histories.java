@@ -16,6 +16,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -73,11 +74,40 @@ public record Histories(Cluster cluster, Backups backups) {
    * That of the volume's claim, with the volumes that it has exchanged roles with. From the caches.
    */
   public ClaimHistory around(VolumeRecord volume) {
+    return around(volume, List.of());
+  }
+
+  /** The same, with the volumes of its name in any cluster, and with their promoted standbys. */
+  ClaimHistory withNamesakes(VolumeRecord volume) {
+    String name = VolumeHistory.nameTerm(volume.spec().name());
+    List<String> terms =
+        Stream.of(name, VolumeHistory.claimTerm(claimOf(volume)))
+            .flatMap(it -> backups.withTerm.apply(it).stream())
+            .map(it -> VolumeHistory.successorTerm(it.value().volumeId()))
+            .distinct()
+            .toList();
+    return around(volume, Stream.concat(terms.stream(), Stream.of(name)).toList());
+  }
+
+  /** The same histories from these backups instead of the cache. */
+  public Histories from(List<Versioned<BackupRecord>> stored) {
+    Map<String, List<Versioned<BackupRecord>>> byTerm = new HashMap<>();
+    for (Versioned<BackupRecord> backup : stored) {
+      for (String term : backup.value().indexTerms()) {
+        byTerm.computeIfAbsent(term, _ -> new ArrayList<>()).add(backup);
+      }
+    }
+    return new Histories(
+        cluster, new Backups(term -> byTerm.getOrDefault(term, List.of()), backups.clusterId));
+  }
+
+  private ClaimHistory around(VolumeRecord volume, List<String> moreTerms) {
     String claim = claimOf(volume);
     String id = volume.id().value();
     List<String> terms =
         new ArrayList<>(
             List.of(id, VolumeHistory.claimTerm(claim), VolumeHistory.successorTerm(id)));
+    terms.addAll(moreTerms);
     VolumeHistory.of(volume)
         .lineage()
         .filter(Lineage::promoted)
@@ -130,7 +160,10 @@ public record Histories(Cluster cluster, Backups backups) {
     for (Branch source : List.copyOf(branches.values())) {
       HistoryNotes.promotions(source.notes()).stream()
           .filter(it -> !it.cluster().equals(clusterId))
-          .forEach(it -> branches.putIfAbsent(it.volume(), noted(source, it)));
+          .forEach(
+              it ->
+                  branches.putIfAbsent(
+                      it.volume(), Branch.noted(source, it.cluster(), it.volume())));
     }
     return new ClaimHistory(
         clusterId,
@@ -139,15 +172,6 @@ public record Histories(Cluster cluster, Backups backups) {
                 Comparator.comparingLong((Branch it) -> it.lineage().sequence())
                     .thenComparing(Branch::volume))
             .toList());
-  }
-
-  private static Branch noted(Branch source, HistoryNotes.Promotion promotion) {
-    return new Branch(
-        promotion.volume(),
-        Lineage.root(promotion.cluster())
-            .from(source.volume(), 0, true, source.lineage().cluster()),
-        Optional.empty(),
-        List.of());
   }
 
   private static Branch branch(

@@ -70,6 +70,11 @@ public record RestorePoint(
         Optional.empty());
   }
 
+  /** That of its volume's lineage when the backup was made; 0 for other points. */
+  public long sequence() {
+    return backup.flatMap(it -> it.manifest().lineage()).map(Lineage::sequence).orElse(0L);
+  }
+
   /** A snapshot that exists only for a backup or a standby. */
   public boolean isTemporary() {
     return kind == Kind.SNAPSHOT && name.startsWith(BackupRecord.SNAPSHOT_PREFIX);

@@ -25,11 +25,22 @@ public record PendingNotes(
   private static final Predicate<VolumeRecord> NOTABLE =
       it -> !VolumeHistory.of(it).reversions().isEmpty() || promotion(it).isPresent();
 
-  /** A switchover needs no note, because it leaves no second writer. */
   private static Optional<Lineage> promotion(VolumeRecord volume) {
-    return VolumeHistory.of(volume)
-        .lineage()
-        .filter(it -> it.promoted() && !it.forkedFrom().isEmpty());
+    return VolumeHistory.of(volume).lineage().filter(Lineage::promoted);
+  }
+
+  /** Those on its predecessor. Only a promotion without a switchover leaves a second writer. */
+  private Stream<String> promotionNotes(String volume, Lineage lineage) {
+    List<String> notes = new ArrayList<>();
+    if (!lineage.forkedFrom().isEmpty()) {
+      notes.add(HistoryNotes.of(new HistoryNotes.Promotion(lineage.cluster(), volume)));
+    }
+    if (volumes.allows(Feature.TAKEOVER_NOTES)) {
+      notes.add(
+          HistoryNotes.of(
+              new HistoryNotes.Takeover(lineage.cluster(), volume, lineage.forkPoint())));
+    }
+    return notes.stream();
   }
 
   /** Each as {@code VOLUME/NOTE}. */
@@ -45,13 +56,7 @@ public record PendingNotes(
               VolumeHistory.withoutPending(volume).reversions().stream().map(HistoryNotes::of)));
       promotion(volume)
           .ifPresent(
-              it ->
-                  pending.addAll(
-                      missing(
-                          target,
-                          it.predecessor(),
-                          Stream.of(
-                              HistoryNotes.of(new HistoryNotes.Promotion(it.cluster(), id))))));
+              it -> pending.addAll(missing(target, it.predecessor(), promotionNotes(id, it))));
     }
     return pending.isEmpty() || volumes.allows(Feature.HISTORY_NOTES) ? pending : List.of();
   }

@@ -1,7 +1,7 @@
 package io.ashlar.controller.internal.mirror;
 
 import io.ashlar.controller.backup.Catalog;
-import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.backup.internal.RestoreVolumes;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.request.VolumeUses;
@@ -23,7 +23,11 @@ import java.util.stream.IntStream;
 
 /** Creates a member's standby as its StorageClass would, and at a failover its claim. Blocks. */
 public record MirrorClaims(
-    Catalog catalog, Restores restores, VolumeRecords records, Optional<ClaimObjects> objects) {
+    Catalog catalog,
+    RestoreVolumes restores,
+    RestoreToClaim toClaim,
+    VolumeRecords records,
+    Optional<ClaimObjects> objects) {
   private static final int NAME_CHARS_MAX = 128;
 
   VolumeRecord createStandby(MirrorVolumes volumes, String member, BackupRecord backup) {
@@ -41,7 +45,7 @@ public record MirrorClaims(
             fileSystem.isEmpty() ? VolumeUses.block(mode) : VolumeUses.mount(fileSystem, mode),
             Map.of());
     if (spec.selectsClaims()) {
-      request = restores.toClaim().inClass(request, wanted(spec, member, Optional.of(backup)));
+      request = toClaim.inClass(request, wanted(spec, member, Optional.of(backup)));
     }
     return restores.createStandby(request, backup, spec.target(), spec.keySecret());
   }
@@ -123,7 +127,6 @@ public record MirrorClaims(
     Optional<BackupRecord> described = catalog.newest(member.source(), spec.target(), _ -> true);
     return bound.isPresent()
         ? Optional.empty()
-        : Optional.of(
-            restores.toClaim().templateFor(volume, wanted(spec, member.name(), described)));
+        : Optional.of(toClaim.templateFor(volume, wanted(spec, member.name(), described)));
   }
 }

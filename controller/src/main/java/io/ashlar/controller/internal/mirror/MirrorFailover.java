@@ -2,8 +2,8 @@ package io.ashlar.controller.internal.mirror;
 
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Catalog;
-import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.standby.Promotions;
 import io.ashlar.controller.internal.standby.Succession;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.state.RefusedException;
@@ -21,7 +21,6 @@ import io.ashlar.controller.state.backup.internal.MirrorSpec;
 import io.ashlar.controller.store.Records.Versioned;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 
 /**
  * Promotes a mirror's standbys at the held instant. The decision is one change of the mirror's
@@ -30,7 +29,7 @@ import java.util.SortedMap;
 public record MirrorFailover(
     Catalog catalog,
     VolumeRecords records,
-    Restores restores,
+    Promotions promotions,
     Backups backups,
     Succession succession,
     MirrorClaims claims,
@@ -40,94 +39,10 @@ public record MirrorFailover(
     return new RefusedException(Kind.WRONG_STATE, format, arguments);
   }
 
-  /** Refuses if the held instant would be mixed with other data, or lacks a member. */
-  void requireComplete(MirrorRecord mirror, MirrorVolumes volumes, List<String> joining) {
-    List<VolumeRecord> writable = volumes.writable();
-    if (!writable.isEmpty()) {
-      throw refusal(
-          "%s can be written in this cluster: delete or exclude that. To demote it, first make the"
-              + " mirror primary",
-          volumes.describe(writable));
-    }
-    List<VolumeRecord> lacking =
-        volumes.all().stream()
-            .filter(
-                it ->
-                    RestoreChanges.unfinished(it).isPresent()
-                        && !joining.contains(volumes.memberOf(it)))
-            .filter(
-                it ->
-                    mirror
-                        .held()
-                        .filter(held -> !held.names().contains(volumes.memberOf(it)))
-                        .isPresent())
-            .toList();
-    if (!lacking.isEmpty() && !mirror.spec().partial()) {
-      throw refusal(
-          "the backups of %s lack %s. If that was deleted on purpose, delete volume %s here."
-              + " 'ashlar mirror promote %s --partial' fails over without it",
-          mirror.held().orElseThrow().at(),
-          volumes.describe(lacking),
-          lacking.getFirst().spec().name(),
-          volumes.mirror());
-    }
-  }
-
   void requireBindable(MirrorSpec spec, Group group, MirrorVolumes volumes) {
     for (Member member : group.members()) {
       volumes.find(member.volume()).ifPresent(it -> claims.requireBindable(spec, member, it));
     }
-  }
-
-  /**
-   * Refuses unless the held instant is the target's newest. Returns what the user should know of
-   * newer data that cannot be used.
-   */
-  String requireNewest(MirrorRecord mirror, MirrorSource source) {
-    SortedMap<String, BackupRecord> newest;
-    try {
-      newest = source.newest();
-    } catch (RefusedException refused) {
-      throw refusal("%s", refused.getMessage()); // a lost source has no next run to wait for
-    }
-    if (mirror.held().stream()
-        .flatMap(it -> it.members().stream())
-        .map(it -> it.backup().backup())
-        .toList()
-        .equals(newest.values().stream().map(BackupRecord::id).toList())) {
-      return leftBehind(mirror.spec(), newest, source);
-    }
-    throw new RefusedException(Kind.IN_PROGRESS, "the standbys are applying the newest backups");
-  }
-
-  private String leftBehind(
-      MirrorSpec spec, SortedMap<String, BackupRecord> newest, MirrorSource source) {
-    List<BackupRecord> newer =
-        newest.entrySet().stream()
-            .flatMap(it -> source.newerThan(it.getKey(), it.getValue()))
-            .toList();
-    Optional<String> damage =
-        newer.stream()
-            .filter(BackupRecord::damaged)
-            .map(it -> "the newer backup '%s' is damaged".formatted(it.manifest().name()))
-            .findFirst();
-    if (damage.isPresent()) {
-      throw refusal("%s", damage.get());
-    }
-    if (spec.promotion().equals(MirrorSpec.SWITCHOVER)
-        && !(newer.isEmpty() && newest.values().stream().allMatch(BackupRecord::isFinal))) {
-      throw refusal(
-          "the source is not demoted, so writes would be lost: run 'ashlar mirror demote' in its"
-              + " cluster");
-    }
-    String unreadable = catalog.target(spec.target()).value().message();
-    if (!unreadable.isEmpty()) {
-      return "the target may have newer data: " + unreadable;
-    }
-    return newer.isEmpty()
-        ? ""
-        : "backup '%s' is newer, but not part of a complete group"
-            .formatted(newer.getFirst().manifest().name());
   }
 
   /** Carries the decision out. */
@@ -174,10 +89,11 @@ public record MirrorFailover(
   }
 
   private static VolumeSnapshot snapshotOf(Member member, VolumeRecord standby) {
-    return RestoreChanges.active(standby)
-        .filter(Restore::follows)
-        .flatMap(_ -> member.snapshotIn(standby))
-        .orElseThrow(() -> lost(member));
+    boolean isStandby = RestoreChanges.active(standby).filter(Restore::follows).isPresent();
+    if (!isStandby) {
+      throw lost(member);
+    }
+    return member.snapshotIn(standby).orElseThrow(() -> lost(member));
   }
 
   private static RefusedException lost(Member member) {
@@ -205,7 +121,7 @@ public record MirrorFailover(
 
   /** The demoted side may be cancelling. */
   private void requireTakeover(MirrorSpec spec, Member member, VolumeRecord standby) {
-    if (!spec.promotion().equals(MirrorSpec.NOW)
+    if (!spec.promotesNow()
         && isWritable(spec.target())
         && finalBackup(member).isPresent()
         && !succession.claim(spec.target(), standby, member.backup().backup(), false)) {
@@ -219,7 +135,7 @@ public record MirrorFailover(
       backups.createBaseline(
           returned(member, standby), snapshotOf(member, standby), finalBackup(member).isPresent());
     }
-    var _ = restores.promoteAfter(standby, now -> returned(member, now));
+    var _ = promotions.after(standby, now -> returned(member, now));
     events.volume(
         standby.id(),
         Events.normal("Restored", "Restored from backup %s", member.backup().backup()));

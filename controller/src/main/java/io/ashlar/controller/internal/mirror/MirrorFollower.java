@@ -3,7 +3,6 @@ package io.ashlar.controller.internal.mirror;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.backup.internal.BackupSnapshots;
-import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.internal.standby.Standby;
 import io.ashlar.controller.internal.standby.Switchovers;
 import io.ashlar.controller.state.RefusedException;
@@ -17,9 +16,12 @@ import io.ashlar.controller.state.backup.internal.MirrorRecord.Group;
 import io.ashlar.controller.state.backup.internal.MirrorRecord.Member;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 
 /**
  * Advances a mirror's standbys from one group of backups to the next. A group is held once every
@@ -32,38 +34,40 @@ public record MirrorFollower(
   MirrorRecord follow(MirrorRecord stored, MirrorVolumes volumes, MirrorSource source) {
     MirrorRecord mirror = pruned(stored, volumes).saying("");
     try {
+      Optional<Group> begun = mirror.next();
+      boolean continues = begun.isPresent() && isStillPossible(begun.get(), volumes, source);
       SortedMap<String, BackupRecord> goal =
-          mirror
-              .next()
-              .filter(it -> isStillPossible(it, volumes, source))
-              .map(it -> source.group(it.id()))
-              .orElseGet(source::newest);
+          continues ? source.group(begun.get().id()) : source.newest();
       Group group = groupFor(goal, volumes);
-      if (mirror.held().filter(group::equals).isPresent()) {
-        mirror = mirror.holding(mirror.held(), Optional.empty());
-      } else if (mirror.next().filter(group::equals).isPresent() && hold(group, volumes)) {
+      boolean isHeld = mirror.held().equals(Optional.of(group));
+      boolean isNext = begun.equals(Optional.of(group));
+      if (isHeld || (isNext && hold(group, volumes))) {
         mirror = mirror.holding(Optional.of(group), Optional.empty());
       } else {
         mirror = mirror.holding(mirror.held(), Optional.of(group));
       }
-      return obstacle(group, volumes).map(mirror::stuckOn).orElse(mirror);
+      requireProgress(group, volumes);
+      return mirror;
     } catch (RefusedException refused) {
-      return Movers.isTransient(refused)
-          ? mirror.saying(refused.getMessage())
-          : mirror.stuckOn(refused.getMessage());
+      return MirrorTransitions.refused(mirror, refused);
     }
   }
 
   /** Without the excluded members, and without a group of which a standby has lost its part. */
   static MirrorRecord pruned(MirrorRecord mirror, MirrorVolumes volumes) {
     return mirror.holding(
-        included(mirror.held(), mirror)
-            .filter(
-                group ->
-                    group.members().stream()
-                        .allMatch(
-                            it -> volumes.find(it.volume()).flatMap(it::snapshotIn).isPresent())),
+        included(mirror.held(), mirror).filter(it -> hasAllSnapshots(it, volumes)),
         included(mirror.next(), mirror));
+  }
+
+  private static boolean hasAllSnapshots(Group group, MirrorVolumes volumes) {
+    for (Member member : group.members()) {
+      Optional<VolumeRecord> standby = volumes.find(member.volume());
+      if (standby.isEmpty() || member.snapshotIn(standby.get()).isEmpty()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   static Optional<Group> included(Optional<Group> group, MirrorRecord mirror) {
@@ -71,47 +75,72 @@ public record MirrorFollower(
   }
 
   private static boolean isStillPossible(Group next, MirrorVolumes volumes, MirrorSource source) {
-    return source.group(next.id()).keySet().containsAll(next.names())
-        && next.members().stream()
-            .allMatch(
-                it ->
-                    volumes.find(it.volume()).filter(standby -> !isPast(it, standby)).isPresent());
+    for (Member member : next.members()) {
+      Optional<VolumeRecord> standby = volumes.find(member.volume());
+      if (standby.isEmpty() || isPast(member, standby.get())) {
+        return false;
+      }
+    }
+    return source.group(next.id()).keySet().containsAll(next.names());
   }
 
   /** Whether the standby has gone beyond the backup, and cannot return to it. */
   private static boolean isPast(Member member, VolumeRecord standby) {
-    return member.snapshotIn(standby).isEmpty()
-        && RestoreChanges.unfinished(standby)
-            .filter(it -> it.source().volume().equals(member.source()))
-            .flatMap(Restore::applied)
-            .filter(it -> it.snapshot() > member.backup().snapshot())
-            .isPresent();
+    Optional<Restore> restore = RestoreChanges.unfinished(standby);
+    if (restore.isEmpty() || member.snapshotIn(standby).isPresent()) {
+      return false;
+    }
+    boolean sameSource = restore.get().source().volume().equals(member.source());
+    int applied = restore.get().applied().map(Restore.Applied::snapshot).orElse(0);
+    return sameSource && applied > member.backup().snapshot();
   }
 
   /** Creates the standbys that are missing. */
   private Group groupFor(SortedMap<String, BackupRecord> backups, MirrorVolumes volumes) {
     List<Member> members = new ArrayList<>();
+    List<VolumeRecord> past = new ArrayList<>();
     backups.forEach(
         (name, backup) -> {
           VolumeRecord standby =
               standbyFor(name, backup, volumes)
                   .orElseGet(() -> claims.createStandby(volumes, name, backup));
-          Member member = Member.of(name, standby, backup);
-          if (isPast(member, standby)) {
-            throw new RefusedException(
-                Kind.WRONG_STATE,
-                "the standby of %s has newer data than the newest complete group, and waits for the"
-                    + " next",
-                name);
+          members.add(Member.of(name, standby, backup));
+          if (isPast(members.getLast(), standby)) {
+            past.add(standby);
           }
-          members.add(member);
         });
+    // The other members of the instant are demoted, and have not changed since their final backups.
+    String id =
+        Collections.max(backups.values(), Comparator.comparingLong(BackupRecord::createdMillis))
+            .manifest()
+            .group();
     long millis =
-        backups.values().stream().mapToLong(BackupRecord::createdMillis).min().orElseThrow();
-    return new Group(
-        backups.firstEntry().getValue().manifest().group(),
-        Instant.ofEpochMilli(millis).toString(),
-        members);
+        backups.values().stream()
+            .filter(it -> it.manifest().group().equals(id))
+            .mapToLong(BackupRecord::createdMillis)
+            .min()
+            .orElseThrow();
+    Group group = new Group(id, Instant.ofEpochMilli(millis).toString(), members);
+    if (!past.isEmpty()) {
+      throw aheadOf(group, past);
+    }
+    return group;
+  }
+
+  private RefusedException aheadOf(Group group, List<VolumeRecord> past) {
+    boolean rewound =
+        past.stream()
+            .flatMap(it -> catalog.standby(it).stream())
+            .anyMatch(Standby::holdsDiscardedData);
+    return new RefusedException(
+        Kind.WRONG_STATE,
+        "%s, and they wait for its next backups. If the source is lost, delete the volumes %s here,"
+            + " and the mirror downloads the data of %s",
+        rewound
+            ? "the source has discarded the data that the standbys hold"
+            : "the standbys have newer data than the source's newest complete group",
+        past.stream().map(it -> it.spec().name()).collect(Collectors.joining(", ")),
+        group.at());
   }
 
   /** Empty if the member needs a new one. An old one stays, since it may have the last copy. */
@@ -131,7 +160,9 @@ public record MirrorFollower(
       if (restore.follows() && leadsTo(volume, backup)) {
         requireUsable(volume, volumes);
         // One that has the claim comes first, or the failover could not create it.
-        found = found.filter(_ -> volume.spec().claim().isEmpty()).or(() -> Optional.of(volume));
+        if (found.isEmpty() || volume.spec().claim().isPresent()) {
+          found = Optional.of(volume);
+        }
       }
     }
     return found;
@@ -166,30 +197,40 @@ public record MirrorFollower(
     boolean held = true;
     for (Member member : group.members()) {
       Optional<VolumeRecord> standby = volumes.find(member.volume());
-      if (standby.flatMap(member::snapshotIn).isEmpty()) {
+      if (standby.isEmpty()) {
         held = false;
-        // It stays at this backup until the mirror's record names another.
-        standby
-            .filter(it -> member.isAppliedTo(it) && !it.membership().inUse())
-            .filter(it -> RestoreChanges.unfinished(it).isPresent())
-            .ifPresent(it -> snapshots.take(member.snapshotName(), List.of(it.id().value())));
+      } else if (member.snapshotIn(standby.get()).isEmpty()) {
+        held = false;
+        if (restsAt(member, standby.get())) {
+          snapshots.take(member.snapshotName(), List.of(member.volume().value()));
+        }
       }
     }
     return held;
   }
 
-  private Optional<String> obstacle(Group group, MirrorVolumes volumes) {
-    return group.members().stream()
-        .flatMap(
-            member ->
-                volumes
-                    .find(member.volume())
-                    .flatMap(catalog::standby)
-                    .flatMap(Standby::obstacle)
-                    .stream()
-                    .map(
-                        why ->
-                            "the standby of %s cannot catch up: %s".formatted(member.name(), why)))
-        .findFirst();
+  /** It stays at this backup until the mirror's record names another. */
+  private static boolean restsAt(Member member, VolumeRecord standby) {
+    return member.isAppliedTo(standby)
+        && !standby.membership().inUse()
+        && RestoreChanges.unfinished(standby).isPresent();
+  }
+
+  private void requireProgress(Group group, MirrorVolumes volumes) {
+    for (Member member : group.members()) {
+      Optional<Standby> standby = volumes.find(member.volume()).flatMap(catalog::standby);
+      // One that is ahead of the group, with discarded data, returns to the group at a failover.
+      if (standby.isEmpty() || standby.get().holdsDiscardedData()) {
+        continue;
+      }
+      Optional<String> obstacle = standby.get().obstacle();
+      if (obstacle.isPresent()) {
+        throw new RefusedException(
+            Kind.WRONG_STATE,
+            "the standby of %s cannot catch up: %s",
+            member.name(),
+            obstacle.get());
+      }
+    }
   }
 }

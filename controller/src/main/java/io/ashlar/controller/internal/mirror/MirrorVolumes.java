@@ -1,5 +1,8 @@
 package io.ashlar.controller.internal.mirror;
 
+import com.google.common.base.Suppliers;
+import io.ashlar.controller.backup.BackupEnvironment;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
@@ -10,6 +13,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The volumes of a mirror in this cluster.
@@ -25,6 +29,16 @@ record MirrorVolumes(
             .filter(it -> it.visible() && !RestoreChanges.isScratch(it))
             .filter(it -> spec.memberOf(mirror, it).isPresent())
             .toList();
+  }
+
+  /** From the cache. */
+  static MirrorVolumes of(
+      String mirror, MirrorSpec spec, Cluster cluster, BackupEnvironment environment) {
+    return new MirrorVolumes(
+        mirror,
+        spec,
+        cluster.volumes().cached().values(),
+        Suppliers.memoize(() -> environment.claimedVolumes(spec.namespace(), spec.selector())));
   }
 
   String memberOf(VolumeRecord volume) {
@@ -56,6 +70,11 @@ record MirrorVolumes(
 
   List<VolumeRecord> demoted() {
     return in(Restore::demoted);
+  }
+
+  /** Those that hold data of this cluster. */
+  List<VolumeRecord> own() {
+    return Stream.concat(writable().stream(), demoted().stream()).toList();
   }
 
   /** Those that take writes, or will after their restore. A retained volume has lost its claim. */

@@ -2,7 +2,10 @@ package io.ashlar.controller.internal.mirror;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -10,13 +13,21 @@ import io.ashlar.controller.state.backup.internal.MirrorRecord;
 import io.ashlar.controller.state.backup.internal.MirrorSpec;
 import io.ashlar.controller.store.Records.Versioned;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
  * Requests about mirrors. They change only the spec, as a user of the custom resource does; {@link
  * MirrorReconciler} does the work.
  */
-public record Mirrors(Cluster cluster, Catalog catalog, boolean hasClaims) {
+public record Mirrors(
+    Cluster cluster,
+    Catalog catalog,
+    BackupEnvironment environment,
+    Targets targets,
+    MirrorAdmission admission,
+    Supplier<Deadline> deadlines,
+    boolean hasClaims) {
 
   /** From the caches. */
   public List<MirrorStatus> list() {
@@ -51,6 +62,12 @@ public record Mirrors(Cluster cluster, Catalog catalog, boolean hasClaims) {
   }
 
   public MirrorStatus promote(String name, String promotion, boolean partial) {
+    MirrorRecord mirror = stored(name).value();
+    // No transition would follow, so the caller would take the state as the answer.
+    if (mirror.phase() == MirrorRecord.Phase.PRIMARY && !promotion.equals(MirrorSpec.NOW)) {
+      var _ = targets.awaitListing(mirror.spec().target(), "promote/" + name, deadlines.get());
+      admission.requireOwnDataIsNewest(MirrorVolumes.of(name, mirror.spec(), cluster, environment));
+    }
     return change(name, it -> it.promoted(promotion, partial));
   }
 

@@ -216,6 +216,9 @@ public final class TargetSync {
                   manifest.lineage().map(it -> it.withFormerNames(Stream.empty())),
                   manifest.intervalSeconds());
         }
+        if (!catalog.backups.allows(Feature.MIRROR_MEMBERS)) {
+          manifest = manifest.withMembers(List.of());
+        }
         catalog.backups.create(
             ref.getBackupId(),
             BackupRecord.discovered(

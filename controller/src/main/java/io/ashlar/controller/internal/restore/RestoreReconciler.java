@@ -4,14 +4,13 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Catalog;
-import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.backup.internal.BackupSnapshots;
 import io.ashlar.controller.backup.internal.Movers;
+import io.ashlar.controller.backup.internal.RestoreVolumes;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.repository.TargetCredentials;
 import io.ashlar.controller.internal.request.Deadline;
-import io.ashlar.controller.internal.schedule.DrillRunner;
 import io.ashlar.controller.internal.schedule.Drills;
 import io.ashlar.controller.internal.standby.MirrorHolds;
 import io.ashlar.controller.internal.standby.SwitchoverSteps;
@@ -55,7 +54,7 @@ public record RestoreReconciler(
     Supplier<Deadline> deadlines,
     Backups backups,
     Drills drills,
-    Restores restores,
+    RestoreVolumes restores,
     SwitchoverSteps switchoverSteps,
     Switchovers switchovers,
     Targets targets,
@@ -111,11 +110,6 @@ public record RestoreReconciler(
           volume.id(),
           Events.normal(
               "Restored", "Restored from backup %s", restore.applied().orElseThrow().backup()));
-      if (!restore.attempt().message().isEmpty()) {
-        events.volume(
-            volume.id(),
-            Events.warning("BackupSkipped", "Promoted, but %s", restore.attempt().message()));
-      }
     } else if (restore.attempt().stuck() && before != Phase.DRILL) {
       events.volume(
           volume.id(), Events.warning("RestoreFailed", "%s", restore.attempt().message()));
@@ -188,7 +182,7 @@ public record RestoreReconciler(
     };
   }
 
-  /** {@link DrillRunner} deletes the volume. */
+  /** The drill deletes the volume. */
   private VolumeRecord drilled(VolumeRecord scratch, String problem) {
     drills.end(RestoreChanges.of(scratch).source().id(), problem);
     return scratch;
@@ -294,19 +288,9 @@ public record RestoreReconciler(
           Kind.WRONG_STATE, "the target has no usable backup of the source volume");
     }
     if (restore.promoting()) {
-      return switchoverSteps.isReadyForPromotion(volume) ? promoted(volume) : volume;
+      return switchoverSteps.isReadyForPromotion(volume) ? RestoreChanges.finished(volume) : volume;
     }
     return RestoreChanges.with(volume, restore.with(Attempt.NONE)); // what failed is gone
-  }
-
-  /** Says so if the volume is older than the newest backup. */
-  private VolumeRecord promoted(VolumeRecord volume) {
-    VolumeRecord done = RestoreChanges.finished(volume);
-    return catalog
-        .following(volume, RestoreChanges.of(volume))
-        .skipped()
-        .map(why -> RestoreChanges.with(done, RestoreChanges.of(done).with(Attempt.ended(why))))
-        .orElse(done);
   }
 
   /** Unchanged if it had to prepare the volume first. */

@@ -3,8 +3,8 @@ package io.ashlar.controller.internal.restore;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.controller.backup.BackupEnvironment;
-import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.internal.ClaimClass;
+import io.ashlar.controller.backup.internal.RestoreVolumes;
 import io.ashlar.controller.internal.parameter.LabelParameters;
 import io.ashlar.controller.internal.parameter.ParameterLocks;
 import io.ashlar.controller.internal.ports.ClaimObjects;
@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  * the volume is complete, or promoted.
  */
 public record RestoreToClaim(
-    Restores restores,
+    RestoreVolumes restores,
     VolumeRecords records,
     BackupEnvironment environment,
     Optional<ClaimObjects> objects) {

@@ -4,9 +4,9 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Catalog;
-import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.backup.internal.Movers;
+import io.ashlar.controller.backup.internal.RestoreVolumes;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.tenancy.DataAccess;
@@ -41,7 +41,7 @@ public record SnapshotBackups(
     VolumeRecords records,
     VolumeService volumeService,
     Backups backups,
-    Restores restores,
+    RestoreVolumes restores,
     Targets targets) {
   private static final Duration POLL = Duration.ofMillis(500);
 

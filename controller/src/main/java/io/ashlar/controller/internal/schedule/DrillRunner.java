@@ -2,8 +2,8 @@ package io.ashlar.controller.internal.schedule;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.Catalog;
-import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.internal.Movers;
+import io.ashlar.controller.backup.internal.RestoreVolumes;
 import io.ashlar.controller.internal.repository.TargetCredentials;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeUses;
@@ -54,7 +54,7 @@ public final class DrillRunner {
   private final VolumeService volumeService;
   private final Supplier<Deadline> deadlines;
   private final Drills drills;
-  private final Restores restores;
+  private final RestoreVolumes restores;
   private volatile long plannedMillis;
 
   public DrillRunner(
@@ -65,7 +65,7 @@ public final class DrillRunner {
       VolumeService volumeService,
       Supplier<Deadline> deadlines,
       Drills drills,
-      Restores restores) {
+      RestoreVolumes restores) {
     this.cluster = cluster;
     this.catalog = catalog;
     this.movers = movers;

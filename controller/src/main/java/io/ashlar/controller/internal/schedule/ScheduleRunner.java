@@ -7,6 +7,7 @@ import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.internal.standby.MirrorHolds;
+import io.ashlar.controller.internal.standby.MirrorMembers;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
@@ -19,7 +20,10 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.model.Membership;
+import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,6 +50,9 @@ public final class ScheduleRunner {
   /** Retention is applied at every run, and this often in between. */
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
 
+  /** Between the runs after a rewind, if one fails. */
+  private static final Duration EXTRA_RUN_INTERVAL = Duration.ofMinutes(5);
+
   private final Cluster cluster;
   private final Catalog catalog;
   private final RepeatedSnapshots repeats;
@@ -54,7 +61,9 @@ public final class ScheduleRunner {
   private final Schedules schedules;
   private final HookedRuns runs;
   private final HookLanes lanes;
+  private final MirrorMembers mirrorMembers;
   private final Map<String, OpenRun> open = new ConcurrentHashMap<>();
+  private final Map<String, ExtraRun> extraRuns = new ConcurrentHashMap<>();
   private final Map<String, Long> expiredMillis = new ConcurrentHashMap<>();
 
   /** By schedule and volume. Losing an entry costs one more snapshot. */
@@ -68,7 +77,8 @@ public final class ScheduleRunner {
       ScheduleExpiry scheduleExpiry,
       Schedules schedules,
       HookedRuns runs,
-      HookLanes lanes) {
+      HookLanes lanes,
+      MirrorMembers mirrorMembers) {
     this.cluster = cluster;
     this.catalog = catalog;
     this.repeats = repeats;
@@ -77,6 +87,7 @@ public final class ScheduleRunner {
     this.schedules = schedules;
     this.runs = runs;
     this.lanes = lanes;
+    this.mirrorMembers = mirrorMembers;
   }
 
   /** Whether its last run missed volumes that it names, or found none. */
@@ -119,6 +130,7 @@ public final class ScheduleRunner {
           schedule
               .dueMillis()
               .filter(due -> due <= now)
+              .or(() -> dueAfterRewind(name, schedule, now))
               .map(due -> run(name, schedule, due, now))
               .orElse(schedule);
       if (!schedule.spec().suspend()
@@ -132,6 +144,55 @@ public final class ScheduleRunner {
     } catch (RefusedException | IllegalArgumentException failed) {
       return schedule.withMessage(failed.getMessage());
     }
+  }
+
+  /**
+   * A run outside the schedule's times, for the rewinds up to that time.
+   *
+   * @param wanted false if the schedule selects none of their volumes
+   */
+  private record ExtraRun(long rewindMillis, long dueMillis, boolean wanted) {}
+
+  /** A mirror's standbys hold discarded data from a rewind until the next backup. */
+  private Optional<Long> dueAfterRewind(String name, ScheduleRecord schedule, long now) {
+    ScheduleSpec spec = schedule.spec();
+    ExtraRun last = extraRuns.get(name);
+    if (spec.suspend()) {
+      return Optional.empty();
+    }
+    if (last != null
+        && last.wanted
+        && last.dueMillis > schedule.sinceMillis()
+        && last.dueMillis <= now) {
+      return Optional.of(last.dueMillis); // it has not ended yet
+    }
+    List<VolumeRecord> rewound = mirrorMembers.rewoundSinceBackup(spec.target());
+    if (rewound.isEmpty()) {
+      extraRuns.remove(name);
+      return Optional.empty();
+    }
+    long rewindMillis =
+        rewound.stream()
+            .mapToLong(it -> VolumeHistory.of(it).reversions().getLast().atMillis())
+            .max()
+            .orElseThrow();
+    boolean triedLately =
+        last != null
+            && last.rewindMillis == rewindMillis
+            && now - last.dueMillis < EXTRA_RUN_INTERVAL.toMillis();
+    // Runs are named by the second.
+    boolean ranThisSecond = now / 1000 <= schedule.sinceMillis() / 1000;
+    if (triedLately || ranThisSecond || rewound.stream().anyMatch(ScheduleRunner::isRewinding)) {
+      return Optional.empty();
+    }
+    List<VolumeId> selected = schedules.matching(spec).stream().map(VolumeRecord::id).toList();
+    boolean wanted = rewound.stream().anyMatch(it -> selected.contains(it.id()));
+    extraRuns.put(name, new ExtraRun(rewindMillis, now, wanted));
+    return wanted ? Optional.of(now) : Optional.empty();
+  }
+
+  private static boolean isRewinding(VolumeRecord volume) {
+    return volume.membership().rollback() != 0 || Rewind.unfinished(volume).isPresent();
   }
 
   private ScheduleRecord run(String name, ScheduleRecord schedule, long due, long now) {

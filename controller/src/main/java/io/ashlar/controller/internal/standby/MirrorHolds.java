@@ -97,7 +97,7 @@ public record MirrorHolds(Catalog catalog, Histories histories) {
   }
 
   /** The volume in another cluster that was promoted from this one since it last became primary. */
-  public Optional<Branch> takerOf(VolumeRecord volume) {
+  private Optional<Branch> takerOf(VolumeRecord volume) {
     String id = volume.id().value();
     ClaimHistory history = histories.around(volume);
     Branch own = history.branch(id).orElseThrow();

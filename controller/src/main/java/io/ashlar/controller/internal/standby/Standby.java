@@ -1,5 +1,7 @@
 package io.ashlar.controller.internal.standby;
 
+import io.ashlar.backup.internal.history.HistoryNotes;
+import io.ashlar.backup.internal.history.Reversion;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.Cron;
 import io.ashlar.controller.state.backup.Restore;
@@ -47,12 +49,49 @@ public record Standby(
   }
 
   private Stream<BackupRecord> ofSuccessor() {
-    return successor.stream().flatMap(it -> it.backups().stream());
+    return successor.stream().flatMap(it -> kept(it.backups()));
   }
 
   private Stream<BackupRecord> newer() {
     int applied = restore.applied().map(Restore.Applied::snapshot).orElse(0);
-    return backups.stream().filter(it -> it.snapshot() > applied);
+    return kept(backups).filter(it -> it.snapshot() > applied);
+  }
+
+  private static Stream<BackupRecord> kept(List<BackupRecord> ofOneVolume) {
+    List<Reversion> reversions = reversions(ofOneVolume);
+    return ofOneVolume.stream().filter(it -> !Reversion.isDiscarded(it.snapshot(), reversions));
+  }
+
+  private static List<Reversion> reversions(List<BackupRecord> ofOneVolume) {
+    return HistoryNotes.reversions(
+        ofOneVolume.stream().flatMap(it -> it.notes().stream()).toList());
+  }
+
+  /** Whether a rewind or a resync of the source has discarded that snapshot of it. */
+  public boolean isDiscarded(int snapshot) {
+    return Reversion.isDiscarded(snapshot, reversions(backups));
+  }
+
+  /** Whether its source has discarded the data that it holds, and has no later backup. */
+  public boolean holdsDiscardedData() {
+    return restore.applied().isPresent()
+        && isDiscarded(restore.applied().get().snapshot())
+        && next().isEmpty();
+  }
+
+  /** Why it does not end up with the source's newest data; empty if it does. */
+  public Optional<String> loss() {
+    Optional<String> damage = skipped();
+    if (damage.isPresent() || !holdsDiscardedData()) {
+      return damage;
+    }
+    Optional<BackupRecord> earlier = newest(kept(backups).filter(usable));
+    return Optional.of(
+        "its source has discarded the data that it holds, and has made no backup since%s"
+            .formatted(
+                earlier.isEmpty()
+                    ? ""
+                    : "; backup %s has the data from before".formatted(earlier.get().id())));
   }
 
   private static Optional<BackupRecord> newest(Stream<BackupRecord> backups) {
@@ -102,7 +141,7 @@ public record Standby(
           .or(this::skipped)
           .or(() -> Optional.of("it holds no backup, and the target has no usable one"));
     }
-    return sourceReplaced().or(this::skipped);
+    return sourceReplaced().or(this::loss);
   }
 
   /** For how long its data has been older than {@link #ageMax}; zero until it holds a backup. */

@@ -10,6 +10,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Sha256;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.NodeId;
+import java.util.function.Predicate;
 
 /**
  * Decides, in the target, which volume continues from a final backup: the demoted one or one
@@ -31,7 +32,30 @@ public record Succession(
         && wins(target, finalBackup, volume.id().value());
   }
 
+  /**
+   * Whether a demoted volume may give up its writes for a rival's. If both are told to, each would
+   * follow the other. Blocks.
+   *
+   * @param fork the same text in both clusters
+   * @param isWithdrawn whether the volume of a final backup has taken writes again
+   */
+  public boolean mayResync(
+      String target, String fork, String finalBackup, Predicate<String> isWithdrawn) {
+    String subject = "resync/" + fork;
+    String winner = decide(target, subject, finalBackup);
+    while (!winner.equals(finalBackup) && isWithdrawn.test(winner)) {
+      subject += "/" + winner;
+      winner = decide(target, subject, finalBackup);
+    }
+    return winner.equals(finalBackup);
+  }
+
   private boolean wins(String target, String subject, String proposal) {
+    return decide(target, subject, proposal).equals(proposal);
+  }
+
+  /** Returns the first proposal that any cluster has made. */
+  private String decide(String target, String subject, String proposal) {
     NodeId node =
         Movers.pick(movers.all(), (int) cluster.rng().nextLong())
             .orElseThrow(() -> new RefusedException(Kind.UNREACHABLE, "no node is reachable"));
@@ -48,6 +72,6 @@ public record Succession(
           Kind.IN_PROGRESS,
           "a promotion or a cancellation of the same demotion is in progress elsewhere. Retry.");
     }
-    return decision.equals(proposal);
+    return decision;
   }
 }

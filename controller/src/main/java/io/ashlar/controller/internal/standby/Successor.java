@@ -88,8 +88,16 @@ public record Successor(String volume, List<BackupRecord> backups, Optional<Stri
       // After an accidental deletion of the claim, the standby may have the last copy of its data.
       return Optional.of("that may have started empty");
     }
-    Manifest next = newest(holder);
-    Optional<Manifest> last = source.map(Successor::newest);
+    return incompatibility(newest(holder), source.map(Successor::newest), standby);
+  }
+
+  /**
+   * Why a backup cannot be applied to the volume.
+   *
+   * @param last describes what the volume holds, if that is another's backup
+   */
+  public static Optional<String> incompatibility(
+      Manifest next, Optional<Manifest> last, VolumeRecord standby) {
     Manifest.Volume former = last.map(Manifest::volume).orElseGet(() -> Manifests.volume(standby));
     if (next.volume().key().isPresent()
         && !next.volume().keyCheck().equals(Manifests.volume(standby).keyCheck())) {

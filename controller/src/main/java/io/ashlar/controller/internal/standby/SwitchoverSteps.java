@@ -3,7 +3,6 @@ package io.ashlar.controller.internal.standby;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.backup.internal.BackupSnapshots;
-import io.ashlar.controller.internal.restore.RestoreReconciler;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -16,14 +15,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The steps of {@link RestoreReconciler} that belong to a switchover. Each returns the next record,
- * which is the same one while it waits.
+ * The steps of a restore that belong to a switchover. Each returns the next record, which is the
+ * same one while it waits.
  */
 public record SwitchoverSteps(
     Catalog catalog,
     Backups backups,
     Succession succession,
     Switchovers switchovers,
+    WriterAdmission admission,
     BackupSnapshots snapshots) {
 
   public boolean wanted(VolumeRecord volume) {
@@ -100,6 +100,7 @@ public record SwitchoverSteps(
    * of its group, and begins the backup by which the demoted volume will follow this one.
    */
   public boolean isReadyForPromotion(VolumeRecord volume) {
+    admission.requireNewest(volume);
     Restore restore = RestoreChanges.of(volume);
     Optional<BackupRecord> last =
         catalog.newest(

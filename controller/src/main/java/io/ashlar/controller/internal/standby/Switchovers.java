@@ -5,8 +5,8 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Catalog;
-import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.backup.internal.RestoreVolumes;
 import io.ashlar.controller.internal.repository.TargetCredentials;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.reconcile.Cluster;
@@ -44,8 +44,9 @@ public record Switchovers(
     TargetCredentials credentials,
     Supplier<Deadline> deadlines,
     Backups backups,
-    Restores restores,
+    RestoreVolumes restores,
     Succession succession,
+    WriterAdmission admission,
     Targets targets) {
 
   private static final Duration WITNESS_TIMEOUT = Duration.ofSeconds(3);
@@ -225,6 +226,7 @@ public record Switchovers(
     if (RestoreChanges.active(volume).filter(Restore::demoted).isPresent()) {
       awaitListing(volume);
       if (following(volume).demoted()) {
+        admission.requireCancellable(volume);
         requireNoPromotion(volume);
       }
     }
@@ -410,7 +412,10 @@ public record Switchovers(
               + " cancel it and demote again",
           last.manifest().name());
     }
-    if (successor(standby, last.id()).isPresent()) {
+    boolean followsAnother =
+        last.volumeId().equals(restore.source().volume())
+            && catalog.following(standby, restore).isDiscarded(last.snapshot());
+    if (followsAnother || successor(standby, last.id()).isPresent()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "another volume has already taken over from the source of standby %s",

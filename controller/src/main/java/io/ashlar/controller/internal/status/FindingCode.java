@@ -242,8 +242,8 @@ public enum FindingCode {
           + " promote`.",
       "mirrors.md#check-a-mirror"),
   MIRROR_STUCK(
-      "A mirror cannot follow its source, would refuse a failover, or cannot finish a change of its"
-          + " role.",
+      "A mirror cannot follow its source, would refuse a failover, has a claim without a recent"
+          + " backup, or cannot finish a change of its role.",
       "Fix the cause that `ashlar mirror get` gives.",
       "mirrors.md#when-a-mirror-is-stuck"),
   NODE_MEMORY_LOW(
@@ -382,8 +382,9 @@ public enum FindingCode {
       "troubleshooting.md#backups-are-overdue"),
   SPLIT_BRAIN(
       "A volume and its promoted standby in another cluster both take writes.",
-      "Stop one application, and run `ashlar volume acknowledge-fork` on the volume that stays.",
-      "switchover.md#after-a-disaster"),
+      "Stop one application. With a mirror, run `ashlar mirror demote --resync` there; otherwise"
+          + " run `ashlar volume acknowledge-fork` on the volume that stays.",
+      "mirrors.md#when-the-lost-cluster-returns"),
   STANDBY_OLD(
       "A standby is older than its source's backup interval explains.",
       "Check the source's schedule and the target.",
@@ -442,7 +443,7 @@ public enum FindingCode {
   VOLUME_DEMOTED(
       "A volume was demoted, and no other has taken over.",
       "Promote the standby in the other cluster, or cancel the demotion.",
-      "switchover.md"),
+      "mirrors.md#switch-single-standbys-over"),
   VOLUME_FENCING(
       "A volume's previous node is being fenced.",
       "None, if an in-sync replica is reachable: it ends with that node's lease.",

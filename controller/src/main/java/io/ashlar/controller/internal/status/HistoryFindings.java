@@ -5,10 +5,12 @@ import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.history.Branch;
 import io.ashlar.controller.internal.history.DeletionGate;
 import io.ashlar.controller.internal.history.Forks;
+import io.ashlar.controller.internal.history.Rival;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
+import io.ashlar.controller.state.backup.internal.MirrorRecord;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Instant;
@@ -55,9 +57,8 @@ record HistoryFindings(
                 Finding.Severity.CRITICAL,
                 FindingCode.SPLIT_BRAIN,
                 "Volumes that also take writes in another cluster",
-                it -> forks.rivalsOf(it).stream().findFirst().map(HistoryFindings::describe),
-                "Stop the application in one cluster, save what you need of its writes, and delete"
-                    + " its volume. Run 'ashlar volume acknowledge-fork' on the volume that stays.",
+                it -> forks.splitBrainOf(it).stream().findFirst().map(Rival::describe),
+                splitBrainRemedy(forks),
                 "history"),
             finding(
                 Finding.Severity.WARNING,
@@ -86,14 +87,26 @@ record HistoryFindings(
         .toList();
   }
 
-  private static String describe(Branch other) {
-    if (other.points().isEmpty()) {
-      return "its standby was promoted in cluster " + other.lineage().cluster();
+  private String splitBrainRemedy(Forks forks) {
+    List<Versioned<MirrorRecord>> mirrors =
+        context.catalog().isLoaded() ? context.catalog().mirrors.cached().all() : List.of();
+    for (Versioned<MirrorRecord> mirror : mirrors) {
+      for (VolumeRecord volume : volumes) {
+        if (mirror.value().spec().memberOf(mirror.key(), volume).isPresent()
+            && !forks.splitBrainOf(volume).isEmpty()) {
+          return ("In the cluster whose writes you give up, usually the former primary, stop the"
+                  + " application and run 'ashlar mirror demote %s --resync'. Its final backups"
+                  + " keep those writes.")
+              .formatted(mirror.key());
+        }
+      }
     }
-    return "the other volume's last backup is from %s%s"
-        .formatted(
-            Instant.ofEpochSecond(other.points().getLast().millis() / 1000),
-            other.lineage().cluster().isEmpty() ? "" : ", in cluster " + other.lineage().cluster());
+    return "Stop the application in one cluster, save what you need of its writes, and delete its"
+        + " volume. Run 'ashlar volume acknowledge-fork' on the volume that stays.";
+  }
+
+  private static String describe(Branch other) {
+    return new Rival(other, other.backups().reduce((_, later) -> later)).describe();
   }
 
   private Optional<Finding> finding(

@@ -232,7 +232,10 @@ public record BackupRecord(
             volumeId(),
             manifest.group(),
             manifest.sameAs(),
-            HistoryNotes.promotions(notes).isEmpty() ? "" : VolumeHistory.successorTerm(volumeId()),
+            VolumeHistory.nameTerm(manifest.volume().name()),
+            HistoryNotes.promotions(notes).isEmpty() && HistoryNotes.takeovers(notes).isEmpty()
+                ? ""
+                : VolumeHistory.successorTerm(volumeId()),
             manifest.volume().claim().isEmpty()
                 ? ""
                 : VolumeHistory.claimTerm(

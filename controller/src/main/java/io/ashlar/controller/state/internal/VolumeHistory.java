@@ -4,6 +4,7 @@ import io.ashlar.backup.internal.Lineage;
 import io.ashlar.backup.internal.history.Reversion;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.model.StoredAs;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,11 @@ public record VolumeHistory(
   /** The index term of the volumes and backups of {@code NAMESPACE/NAME}. */
   public static String claimTerm(String claim) {
     return "claim/" + claim;
+  }
+
+  /** The index term of the backups of the volumes with this name, in any cluster. */
+  public static String nameTerm(String name) {
+    return "name/" + name;
   }
 
   /** The index term of the backups of a volume's promoted standbys. */
@@ -83,7 +89,10 @@ public record VolumeHistory(
   public static VolumeHistory withoutPending(VolumeRecord volume) {
     VolumeHistory history = of(volume);
     List<Reversion> all = history.reversions;
-    return !all.isEmpty() && all.getLast().snapshot() == volume.membership().rollback()
+    int rollback = volume.membership().rollback();
+    // A resync cannot be cancelled, although its rollback waits for the next download.
+    boolean cancellable = rollback != 0 && RestoreChanges.unfinished(volume).isEmpty();
+    return cancellable && !all.isEmpty() && all.getLast().snapshot() == rollback
         ? new VolumeHistory(history.lineage, all.subList(0, all.size() - 1), history.formerClaim)
         : history;
   }

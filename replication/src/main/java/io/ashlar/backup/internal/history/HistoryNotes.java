@@ -25,6 +25,14 @@ public final class HistoryNotes {
       Pattern.compile("rewound\\.([0-9]{1,18})\\.([0-9]{1,9})\\.([0-9]{1,9})");
   private static final Pattern PROMOTED =
       Pattern.compile("promoted\\.([-a-z0-9]+)\\.(vol-[-a-z0-9]+)");
+  private static final Pattern TAKEN_OVER =
+      Pattern.compile("taken\\.([-a-z0-9]+)\\.(vol-[-a-z0-9]+)\\.([0-9]{1,9})");
+
+  /**
+   * A standby of the noted volume was promoted with the backup of that snapshot. Unlike a {@link
+   * Promotion}, it tells a second promotion of the same volume from the first.
+   */
+  public record Takeover(String cluster, String volume, int snapshot) {}
 
   /** A standby of the noted volume was promoted without a switchover. */
   public record Promotion(String cluster, String volume) {}
@@ -37,6 +45,16 @@ public final class HistoryNotes {
 
   public static String of(Promotion promotion) {
     return "promoted." + promotion.cluster + "." + promotion.volume;
+  }
+
+  public static String of(Takeover takeover) {
+    return "taken." + takeover.cluster + "." + takeover.volume + "." + takeover.snapshot;
+  }
+
+  public static List<Takeover> takeovers(Collection<String> notes) {
+    return matching(TAKEN_OVER, notes)
+        .map(it -> new Takeover(it.group(1), it.group(2), Integer.parseInt(it.group(3))))
+        .toList();
   }
 
   /** Oldest first. */

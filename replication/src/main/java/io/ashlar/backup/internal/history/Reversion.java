@@ -29,4 +29,9 @@ public record Reversion(
         .map(it -> ancestor(it.snapshot, reversions, points, number))
         .orElse(newest);
   }
+
+  /** Whether the volume's last content no longer descends from that snapshot. */
+  public static boolean isDiscarded(int snapshot, List<Reversion> reversions) {
+    return ancestor(Integer.MAX_VALUE, reversions, List.of(snapshot), it -> it).isEmpty();
+  }
 }

@@ -2,6 +2,7 @@ package io.ashlar.cli.internal.kit;
 
 import static io.ashlar.model.Invariants.require;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
@@ -15,13 +16,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Gives a new cluster a kit's keys, credentials and targets. Replaces nothing, and can be repeated.
  */
 public record KitRestore(RecoveryKit kit, Api api, Consumer<String> report) {
+  /** Leaves a suffix within the 63 characters of a name. */
+  private static final int STEM_CHARS_MAX = 55;
+
   /**
    * @param folder for the secret files of a cluster without Kubernetes
    */
@@ -59,17 +66,27 @@ public record KitRestore(RecoveryKit kit, Api api, Consumer<String> report) {
 
   /** Read-only, so that a missing mount does not become a new, empty repository. */
   private void addTargets(Function<String, ObjectNode> spec) throws Failure, InterruptedException {
-    List<String> present =
-        api.call(Operations.listBackupTargets()).items().stream().map(BackupTarget::name).toList();
-    for (String name : kit.targets().keySet()) {
+    Map<String, JsonNode> present = new TreeMap<>();
+    api.call(Operations.listBackupTargets())
+        .items()
+        .forEach(it -> present.put(it.name(), it.spec().json()));
+    List<String> names = new ArrayList<>();
+    for (String saved : kit.targets().keySet()) {
+      ObjectNode wanted = spec.apply(saved).put("readOnly", true);
+      String name = nameFor(saved, wanted, present);
+      if (!name.equals(saved)) {
+        report.accept(
+            "Target %s points to %s here, so the kit's target is named %s"
+                .formatted(saved, locationOf(present.get(saved)), name));
+      }
       api.send(
-          present.contains(name)
-              ? Operations.syncBackupTarget(name)
-              : Operations.putBackupTarget(
-                  name, new BackupTargetSpec(spec.apply(name).put("readOnly", true))));
+          present.putIfAbsent(name, wanted) == null
+              ? Operations.putBackupTarget(name, new BackupTargetSpec(wanted))
+              : Operations.syncBackupTarget(name));
+      names.add(name);
     }
     List<String> problems = new ArrayList<>();
-    for (String name : kit.targets().keySet()) {
+    for (String name : names) {
       BackupTarget target = awaitListing(name);
       if (target.state().is(BackupTargetState.AVAILABLE)) {
         report.accept(
@@ -87,6 +104,30 @@ public record KitRestore(RecoveryKit kit, Api api, Consumer<String> report) {
       throw new Failure(
           ExitCodes.FAILED, String.join("; ", problems), "Fix the cause and repeat the command.");
     }
+  }
+
+  /** The saved name, unless a target of that name is at another location. */
+  private String nameFor(String saved, JsonNode wanted, Map<String, JsonNode> present) {
+    String stem = saved.substring(0, Math.min(saved.length(), STEM_CHARS_MAX));
+    String name = saved;
+    for (int turn = 1; ; turn++) {
+      boolean usable =
+          present.containsKey(name)
+              ? locationOf(present.get(name)).equals(locationOf(wanted))
+              : name.equals(saved) || !kit.targets().containsKey(name);
+      if (usable) {
+        return name;
+      }
+      name = stem + "-kit" + (turn == 1 ? "" : turn);
+    }
+  }
+
+  /** A view of a target's past lists other backups than the target does. */
+  private static String locationOf(JsonNode spec) {
+    return Stream.of("url", "endpoint", "asOf")
+        .map(it -> spec.path(it).asText("").replaceFirst("/+$", ""))
+        .filter(it -> !it.isEmpty())
+        .collect(Collectors.joining(" at "));
   }
 
   private BackupTarget awaitListing(String name) throws Failure, InterruptedException {

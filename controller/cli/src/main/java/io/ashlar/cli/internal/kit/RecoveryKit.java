@@ -9,13 +9,18 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.BackupTarget;
 import io.ashlar.cli.internal.client.generated.KeyLocation;
+import io.ashlar.cli.internal.client.generated.Mirror;
 import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.internal.text.KeyLines;
 import io.ashlar.internal.text.TextFiles;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,9 +89,58 @@ public record RecoveryKit(
     for (String name : names) {
       secrets.put(name, secret(api, name));
     }
+    addKeysOfMirrors(api, secrets);
     Optional<String> place = key.secret().or(key::file);
     String clusterKey = place.isEmpty() ? "" : secret(api, place.get()).getOrDefault(KEY_ENTRY, "");
     return new RecoveryKit(FORMAT, api.kubernetes().isPresent(), clusterKey, secrets, targets);
+  }
+
+  /** Best effort: {@link #missingKeys} names a key that the backups need and this leaves out. */
+  private static void addKeysOfMirrors(Api api, Map<String, Map<String, String>> secrets)
+      throws InterruptedException {
+    List<Mirror> mirrors;
+    try {
+      mirrors = api.call(Operations.listMirrors()).items();
+    } catch (Failure olderController) {
+      return;
+    }
+    for (Mirror mirror : mirrors) {
+      String name = mirror.spec().keySecret().orElse("");
+      try {
+        if (!name.isEmpty() && !secrets.containsKey(name)) {
+          secrets.put(name, secret(api, name));
+        }
+      } catch (Failure unreadable) {
+        // The kit is still worth writing, and its warning names the key.
+      }
+    }
+  }
+
+  /** The wrapping keys that this cluster's targets and backups need, and the kit does not hold. */
+  public List<String> missingKeys(Api api) throws Failure, InterruptedException {
+    List<String> missing = new ArrayList<>();
+    for (BackupTarget target : api.call(Operations.listBackupTargets()).items()) {
+      Set<String> needed = new LinkedHashSet<>();
+      needed.add(target.json().path("wrappedBy").asText(""));
+      target.json().path("volumeKeys").forEach(it -> needed.add(it.asText()));
+      needed.stream()
+          .filter(it -> !it.isEmpty() && !holds(it))
+          .forEach(it -> missing.add("%s (target %s)".formatted(it, target.name())));
+    }
+    return missing;
+  }
+
+  /** A key in Vault is named only by its version, so any access to Vault counts. */
+  boolean holds(String wrappedBy) {
+    if (wrappedBy.startsWith("vault:")) {
+      return secrets.values().stream().anyMatch(it -> it.containsKey("vault-address"));
+    }
+    String id = wrappedBy.substring(wrappedBy.indexOf(':') + 1);
+    return Stream.concat(
+            Stream.of(clusterKey),
+            secrets.values().stream().map(it -> it.getOrDefault(KEY_ENTRY, "")))
+        .flatMap(it -> KeyLines.of(it).stream())
+        .anyMatch(it -> KeyLines.id(it).equals(Optional.of(id)));
   }
 
   private static Map<String, String> secret(Api api, String name)

@@ -33,7 +33,7 @@ public record MirrorRecord(
   private static final int MESSAGE_CHARS_MAX = 1000;
 
   public enum Phase {
-    /** The leader has not seen it yet. */
+    /** The leader has not seen it yet, or has not admitted its volumes as the primary ones. */
     NEW,
     STANDBY,
     /** A failover that lists the target and applies the newest group. It can be withdrawn. */
@@ -143,6 +143,10 @@ public record MirrorRecord(
 
   public MirrorRecord holding(Optional<Group> nowHeld, Optional<Group> nowNext) {
     return new MirrorRecord(spec, phase, nowHeld, nowNext, message, stuck);
+  }
+
+  public MirrorRecord withoutGroups() {
+    return holding(Optional.empty(), Optional.empty());
   }
 
   public MirrorRecord saying(String text) {

@@ -106,6 +106,15 @@ public record MirrorSpec(
     return role.equals(PRIMARY);
   }
 
+  /** Whether a promotion accepts older data, and does without the target. */
+  public boolean promotesNow() {
+    return promotion.equals(NOW);
+  }
+
+  public boolean switchesOver() {
+    return promotion.equals(SWITCHOVER);
+  }
+
   public boolean selectsClaims() {
     return !namespace.isEmpty();
   }
@@ -139,6 +148,20 @@ public record MirrorSpec(
     return selectsClaims()
         ? included(source.claim()).filter(_ -> source.namespace().equals(namespace))
         : included(source.name()).filter(this::isListed);
+  }
+
+  /** A member's name in {@link Manifest#members}. */
+  public String declaredName(String member) {
+    return selectsClaims() ? namespace + "/" + member : member;
+  }
+
+  /** The member that a manifest declares under this name, whatever its labels. */
+  public Optional<String> memberOfDeclared(String name) {
+    if (!selectsClaims()) {
+      return included(name).filter(it -> !it.contains("/") && isListed(it));
+    }
+    String prefix = namespace + "/";
+    return name.startsWith(prefix) ? included(name.substring(prefix.length())) : Optional.empty();
   }
 
   public boolean matches(Optional<ClaimMetadata> claim) {

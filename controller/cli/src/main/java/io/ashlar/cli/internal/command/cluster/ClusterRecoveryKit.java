@@ -97,7 +97,10 @@ final class ClusterRecoveryKit implements Callable<Integer> {
       if (restore) {
         new KitRestore(read(), api, this::say).run(Optional.ofNullable(folder));
       } else {
-        write(RecoveryKit.collect(api, keySecrets));
+        RecoveryKit kit = RecoveryKit.collect(api, keySecrets);
+        List<String> missing = kit.missingKeys(api);
+        write(kit, missing.isEmpty());
+        warnOf(missing);
       }
     }
     return 0;
@@ -111,7 +114,7 @@ final class ClusterRecoveryKit implements Callable<Integer> {
     return new Api(server.address(), server.connect(), TIMEOUT);
   }
 
-  private void write(RecoveryKit kit) throws Failure {
+  private void write(RecoveryKit kit, boolean complete) throws Failure {
     if (StandardStreams.isNamedBy(file)) {
       spec.commandLine().getOut().print(kit.toYaml());
       if (spec.commandLine().getOut().checkError()) {
@@ -129,8 +132,22 @@ final class ClusterRecoveryKit implements Callable<Integer> {
                 kit.targets().size(),
                 kit.secrets().size()));
     say(
-        "It opens your backups. Keep it secret and outside the cluster, and test that copy with"
-            + " --check.");
+        (complete ? "It opens your backups. " : "")
+            + "Keep it secret and outside the cluster, and test that copy with --check.");
+  }
+
+  /** On standard error, since the kit may be on standard output. */
+  private void warnOf(List<String> missingKeys) {
+    if (!missingKeys.isEmpty()) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              Terminal.printable(
+                  ("Warning: the kit lacks the keys %s, so it does not open all backups. Write"
+                          + " another with --key-secret for each.")
+                      .formatted(String.join(", ", missingKeys))));
+      spec.commandLine().getErr().flush();
+    }
   }
 
   private void check(RecoveryKit kit) throws Failure, InterruptedException {

@@ -156,7 +156,7 @@ public final class MirrorCommands extends NamedResource<Mirror> {
       description = {
         "Fails over: applies the newest backups that the claims have in common, promotes all"
             + " standbys at that instant, and creates the claims.",
-        "On a demoted mirror, it cancels the demotion."
+        "On a demoted mirror, it cancels the demotion, except with --switchover."
       })
   static final class Promote extends RoleChange {
     @Option(
@@ -171,7 +171,7 @@ public final class MirrorCommands extends NamedResource<Mirror> {
 
     @Option(
         names = "--partial",
-        description = "Also if that instant lacks a claim that has a standby here.")
+        description = "Also if that instant lacks one of the mirror's claims.")
     private boolean partial;
 
     @Override
@@ -198,8 +198,8 @@ public final class MirrorCommands extends NamedResource<Mirror> {
     @Option(
         names = "--resync",
         description =
-            "After the other cluster has failed over: follow it, and leave the writes that it lacks"
-                + " in the final backups.")
+            "If both clusters have taken writes: follow the other, and leave the writes that it"
+                + " lacks in the final backups.")
     private boolean resync;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
