@@ -3,6 +3,7 @@ package io.ashlar.backup;
 import io.ashlar.backup.SnapshotSource.Section;
 import io.ashlar.backup.internal.BulkSource;
 import io.ashlar.backup.internal.ScratchSpace;
+import io.ashlar.model.Blocks;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.Internal;
 import java.time.Instant;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One attempt at a backup. Attempts may repeat and overlap; each skips the packs that are already
- * stored. It inherits only sections that pass a {@link SectionCheck}, and uploads the others again.
+ * stored, and does not read those in its {@link ProgressLog}. It inherits only sections that pass a
+ * {@link SectionCheck}, and uploads the others again.
  */
 public final class BackupWriter {
   private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
@@ -43,6 +45,7 @@ public final class BackupWriter {
   private final Meter meter;
   private final AtomicLong storedBytes = new AtomicLong();
   private Optional<PackReader.Bulk> bulk = Optional.empty();
+  private ProgressLog progress;
   private int heldEntries;
 
   private record Parent(Manifest manifest, RootIndex root, CheckRecord checks) {}
@@ -56,6 +59,13 @@ public final class BackupWriter {
     this.draft = draft;
     this.source = source;
     this.meter = meter;
+    this.progress = new ProgressLog(objects, draft.id(), ProgressLog.RECORD_BLOCKS_MIN);
+  }
+
+  /** Lets a small backup record its progress as often as a large one. */
+  BackupWriter recordingAfter(int blocks) {
+    progress = new ProgressLog(objects, draft.id(), blocks);
+    return this;
   }
 
   /** Lets it read scattered blocks in disk order. The packs stay the same. */
@@ -83,6 +93,7 @@ public final class BackupWriter {
     requireNotDeleted();
     // After a failure the pin stays, because a timed-out manifest may still arrive.
     pin.ifPresent(this::unpin);
+    progress.delete();
     return manifest;
   }
 
@@ -148,6 +159,10 @@ public final class BackupWriter {
       parent.ifPresent(it -> inherit(pipeline, it, sections, damaged));
       damaged.forEach(section -> meter.expect(live(section).blocks().cardinality()));
       changes.except(damaged).forEach(it -> meter.expect(it.blocks().cardinality()));
+      if (repository.recordsProgress()) {
+        progress.open(meter.totalBytes() / Blocks.BLOCK_BYTES);
+        reader.limitWindows(progress.windowBlocksMax());
+      }
       Consumer<SectionUpload> write =
           upload ->
               sections.put(
@@ -271,21 +286,33 @@ public final class BackupWriter {
         () -> new SectionIndex(draft.id(), 0, List.of()), live, live.blocks().cardinality());
   }
 
-  private static SectionUpload extend(Supplier<SectionIndex> old, Section added, int liveBlocks) {
+  private SectionUpload extend(Supplier<SectionIndex> old, Section added, int liveBlocks) {
+    List<BlockRanges> packs = BlockRanges.split(added, Pack.BLOCKS_MAX);
     return new SectionUpload(
-        added.number(), old, liveBlocks, BlockRanges.split(added, Pack.BLOCKS_MAX));
+        added.number(), old, liveBlocks, packs, progress.finished(added.number(), packs));
   }
 
   private SectionIndex upload(SectionUpload upload, PackReader reader, PackPipeline pipeline) {
     SectionIndex old = upload.old().get();
+    SortedMap<Long, SectionIndex.Entry> added = new TreeMap<>(upload.finished());
+    added.values().forEach(this::count);
+    List<BlockRanges> unfinished = upload.unfinished();
     Map<String, ObjectStore.Listed> stored =
-        objects.listing(objects.section(upload.section()) + draft.id());
-    List<SectionIndex.Entry> packs = new ArrayList<>(old.packs());
-    for (BlockRanges pack : upload.packs()) {
+        unfinished.isEmpty()
+            ? Map.of()
+            : objects.listing(objects.section(upload.section()) + draft.id());
+    for (BlockRanges pack : unfinished) {
       Consumer<PackPipeline.Buffers> read = reader.open(pack, pipeline);
-      pipeline.submit(buffers -> uploadPack(pack.expand(), read, stored, buffers), packs::add);
+      pipeline.submit(
+          buffers -> uploadPack(pack.expand(), read, stored, buffers),
+          entry -> {
+            added.put(pack.firstBlock(), entry);
+            progress.add(pack, entry);
+          });
     }
     pipeline.drain();
+    List<SectionIndex.Entry> packs = new ArrayList<>(old.packs());
+    packs.addAll(added.values());
     return new SectionIndex(old.base(), upload.liveBlocks(), packs);
   }
 
@@ -306,12 +333,18 @@ public final class BackupWriter {
       meter.throttle(rawBytes);
       objects.store().put(objects.section(part.number()) + name, buffers.stored());
     }
-    storedBytes.addAndGet(bytes);
-    meter.advance(part.blocks().cardinality());
-    return new SectionIndex.Entry(
-        name,
-        part.blocks().cardinality(),
-        bytes,
-        repository.recordsExtents() ? PackExtents.of(part.blocks()) : PackExtents.UNKNOWN);
+    SectionIndex.Entry entry =
+        new SectionIndex.Entry(
+            name,
+            part.blocks().cardinality(),
+            bytes,
+            repository.recordsExtents() ? PackExtents.of(part.blocks()) : PackExtents.UNKNOWN);
+    count(entry);
+    return entry;
+  }
+
+  private void count(SectionIndex.Entry pack) {
+    storedBytes.addAndGet(pack.bytes());
+    meter.advance(pack.blocks());
   }
 }

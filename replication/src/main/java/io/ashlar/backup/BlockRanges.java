@@ -3,8 +3,10 @@ package io.ashlar.backup;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
 import io.ashlar.backup.SnapshotSource.Section;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -55,6 +57,13 @@ final class BlockRanges {
   /** Of the volume. Requires a block. */
   long firstBlock() {
     return (long) section * Pack.SECTION_BLOCKS + bounds[0];
+  }
+
+  /** Identifies these blocks within their section. */
+  String digest() {
+    ByteBuffer bytes = ByteBuffer.allocate(bounds.length * Integer.BYTES);
+    bytes.asIntBuffer().put(bounds);
+    return HexFormat.of().formatHex(ObjectNames.sha256(bytes));
   }
 
   Section expand() {

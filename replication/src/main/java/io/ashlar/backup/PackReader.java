@@ -43,13 +43,19 @@ final class PackReader implements AutoCloseable {
   private boolean scratchFailed;
   private boolean lackedSpace;
   private long plannedBlocks;
+  private long windowBlocksMax = Long.MAX_VALUE;
 
   PackReader(SnapshotSource source, Optional<Bulk> bulk) {
     this.source = source;
     this.bulk = bulk.filter(it -> it.scratch.isEnabled());
   }
 
-  /** The action must call {@link #open} for each pack, in order. */
+  /** A window ends once it has this many scattered blocks. */
+  void limitWindows(long blocks) {
+    windowBlocksMax = blocks;
+  }
+
+  /** The action must call {@link #open} for each unfinished pack, in order. */
   void forEach(Iterator<SectionUpload> all, Consumer<SectionUpload> action) {
     uploads = all;
     while (!ahead.isEmpty() || lookAhead()) {
@@ -62,7 +68,7 @@ final class PackReader implements AutoCloseable {
       return false;
     }
     ahead.add(uploads.next());
-    unplanned.addAll(ahead.getLast().packs());
+    unplanned.addAll(ahead.getLast().unfinished());
     return true;
   }
 
@@ -109,7 +115,10 @@ final class PackReader implements AutoCloseable {
       lackedSpace = true;
       LOG.info("event=backup_scratch_full; scattered blocks are read in address order");
     }
-    while (plan.hasExtents() && !plan.isFull() && (!unplanned.isEmpty() || lookAhead())) {
+    while (plan.hasExtents()
+        && !plan.isFull()
+        && plannedBlocks < windowBlocksMax
+        && (!unplanned.isEmpty() || lookAhead())) {
       if (!unplanned.isEmpty()) {
         if (!add(unplanned.peek(), from, plan, window)) {
           return;

@@ -118,6 +118,7 @@ public final class Pruner {
       throw BackupException.retryable("another backup of the volume was deleted at the same time");
     }
     sweep(trees);
+    sweep(objects.progress(), Set.of());
     expireTombstones();
   }
 

@@ -198,6 +198,10 @@ public final class Repository {
         && sections >= CheckRecord.SECTIONS_MIN;
   }
 
+  boolean recordsProgress() {
+    return Feature.RESUMPTION.enabledAt(featureLevel);
+  }
+
   boolean recordsExtents() {
     return Feature.BACKUP_EXTENTS.enabledAt(featureLevel);
   }

@@ -37,6 +37,10 @@ record VolumeObjects(
     return "checks/" + volume + "/";
   }
 
+  String progress() {
+    return "progress/" + volume + "/";
+  }
+
   String tombstones() {
     return "deleted/" + volume + "/";
   }

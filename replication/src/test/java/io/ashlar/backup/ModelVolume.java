@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -150,6 +151,10 @@ final class ModelVolume implements VolumeSink {
 
     BulkBudget budget = new BulkBudget(Integer.MAX_VALUE, NodeBudget.NONE);
     LongPredicate isCorruptAtFirst = _ -> false;
+
+    /** Gets the number of blocks before each read. */
+    IntConsumer beforeRead = _ -> {};
+
     private final Map<Long, Long> held;
 
     Source(Map<Long, Long> held) {
@@ -215,6 +220,7 @@ final class ModelVolume implements VolumeSink {
     }
 
     private void append(Section section, ByteBuffer pack) {
+      beforeRead.accept(section.blocks().cardinality());
       PayloadPool pool = bytes -> Payload.unpooled(ByteBuffer.allocate(bytes));
       BlockCipher cipher =
           encrypted ? new BlockCipher(VolumeKey.of(KEY, new VolumeId(ID)), 1) : null;

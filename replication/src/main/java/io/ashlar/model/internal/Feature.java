@@ -115,6 +115,12 @@ public enum Feature {
   NBD_DEVICE_RECORDS(5),
   /** A resync or a rollback asks where a replica stores blocks, and fetches them in that order. */
   DISK_ORDER(5),
+  /** An interrupted backup or rollback records its progress, and resumes. */
+  RESUMPTION(6),
+  /** The metadata store keeps the last trusted time. */
+  TRUSTED_TIME(6),
+  /** A target's record says that it has refused a history note. */
+  REFUSED_NOTES(6),
   /** Nodes probe the quality of their links, and the controller acts on their reports. */
   LINK_REPORTS(5),
   /** A node's record lists its disks, and another node can adopt them. */
