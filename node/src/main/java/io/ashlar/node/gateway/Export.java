@@ -56,7 +56,7 @@ final class Export {
         .connect(loop, client.get())
         .thenApplyAsync(
             channel -> {
-              channel.pipeline().addLast(serving.get().newGate());
+              serving.get().addHandlers(channel.pipeline());
               connections.keepWhile(channel, () -> admitted(plan, hello).equals(client));
               return channel;
             },

@@ -7,6 +7,7 @@ import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.ShareLayout;
 import io.ashlar.sys.NetworkNamespace;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -44,6 +45,7 @@ final class Ganesha {
   private final Supplier<ShareView> share;
   private final GatewayFiles files;
   private final JournalCommitter journal;
+  private final WritebackErrors writebackErrors = new WritebackErrors();
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("ganesha").daemon().factory());
@@ -82,20 +84,23 @@ final class Ganesha {
     journal.stop();
   }
 
-  /** For one connection's replies. */
-  ReplyGate newGate() {
+  /** Adds the handlers for one connection's calls and replies. */
+  void addHandlers(ChannelPipeline pipeline) {
     boolean syncsAttributes = share.get().getFsType().equals(FileSystemKind.XFS.type()); // by wsync
-    return new ReplyGate(
-        syncsAttributes ? () -> CompletableFuture.completedFuture(null) : journal::commit,
-        this::resetVerifier);
+    CallTracker calls = new CallTracker(writebackErrors, this::resetVerifier);
+    pipeline.addLast(
+        calls,
+        new ReplyGate(
+            syncsAttributes ? () -> CompletableFuture.completedFuture(null) : journal::commit,
+            calls));
   }
 
   /**
-   * The kernel reports a writeback error once, so the COMMIT of the file's next writer would
-   * succeed without its data. A new write verifier makes it resend, and only a restart gives one.
+   * For a sync that {@link WritebackErrors} cannot account for. The restart gives every file a new
+   * write verifier, so clients resend what they have not committed.
    */
   private void resetVerifier() {
-    log.warn("event=nfs_commit_failed volume={} action=restart", volume);
+    log.warn("event=nfs_sync_unaccounted volume={} action=restart", volume);
     process.ifPresent(Process::destroyForcibly);
   }
 

@@ -1,6 +1,7 @@
 package io.ashlar.node.gateway;
 
 import io.netty.buffer.ByteBuf;
+import java.util.OptionalInt;
 
 /**
  * Reads what an RPC reply (RFC 5531) to an NFS COMPOUND (RFC 8881) means for durability, and
@@ -17,37 +18,39 @@ final class NfsReply {
 
   private static final int ACCESS = 3;
   private static final int CLOSE = 4;
-  private static final int COMMIT = 5;
+  static final int COMMIT = 5;
   private static final int CREATE = 6;
-  private static final int GETATTR = 9;
+  static final int GETATTR = 9;
   private static final int GETFH = 10;
   private static final int LINK = 11;
   private static final int LOOKUP = 15;
   private static final int LOOKUPP = 16;
   private static final int OPEN = 18;
   private static final int OPEN_DOWNGRADE = 21;
-  private static final int PUTFH = 22;
+  static final int PUTFH = 22;
   private static final int PUTROOTFH = 24;
   private static final int RESTOREFH = 31;
   private static final int SAVEFH = 32;
   private static final int SETATTR = 34;
-  private static final int WRITE = 38;
+  static final int WRITE = 38;
   private static final int GET_DIR_DELEGATION = 46;
-  private static final int SEQUENCE = 53;
+  static final int SEQUENCE = 53;
   private static final int ILLEGAL = 10044;
 
   private static final int RPC_REPLY = 1;
   private static final int OK = 0;
   private static final int ERR_IO = 5;
   private static final int ERR_NOSPC = 28;
+  private static final int ERR_BADHANDLE = 10001;
   private static final int ERR_NOTSUPP = 10004;
+  private static final int ERR_SERVERFAULT = 10006;
   private static final int ERR_OP_ILLEGAL = 10044;
   private static final int DELEGATE_NONE = 0;
   private static final int DELEGATE_NONE_EXT = 3;
   private static final int WHY_CONTENTION = 1;
   private static final int WHY_RESOURCE = 2;
   private static final int ATTRIBUTE_MODE = 33;
-  private static final int STATE_ID_BYTES = 16;
+  static final int STATE_ID_BYTES = 16;
   private static final int CHANGE_INFO_BYTES = 20;
 
   private NfsReply() {}
@@ -86,6 +89,46 @@ final class NfsReply {
       }
     } catch (IndexOutOfBoundsException | IllegalArgumentException truncated) {
       // It is some other reply.
+    }
+  }
+
+  /** The id of the call that a message responds to; empty for a callback. */
+  static OptionalInt xid(ByteBuf message) {
+    int start = message.readerIndex();
+    return message.readableBytes() >= 8 && message.getInt(start + 4) == RPC_REPLY
+        ? OptionalInt.of(message.getInt(start))
+        : OptionalInt.empty();
+  }
+
+  /** Whether its status can stem from a system call, and not from the protocol's own state. */
+  static boolean reportsSystemError(ByteBuf in) {
+    try {
+      int status = skipRpcHeader(in) ? in.readInt() : OK;
+      return status != OK && (status < ERR_BADHANDLE || status == ERR_SERVERFAULT);
+    } catch (IndexOutOfBoundsException | IllegalArgumentException truncated) {
+      return true;
+    }
+  }
+
+  /** The buffer's index of the write verifier of a successful WRITE or COMMIT. */
+  static OptionalInt verifierIndex(ByteBuf in) {
+    try {
+      if (!skipRpcHeader(in)) {
+        return OptionalInt.empty();
+      }
+      skipOpaque(in.skipBytes(4)); // status and tag
+      for (int left = in.readInt(); left > 0; left--) {
+        int operation = in.readInt();
+        if (in.readInt() != OK || !skipResult(operation, in)) {
+          break;
+        }
+        if (operation == WRITE || operation == COMMIT) {
+          return OptionalInt.of(in.readerIndex() - Long.BYTES);
+        }
+      }
+      return OptionalInt.empty();
+    } catch (IndexOutOfBoundsException | IllegalArgumentException truncated) {
+      return OptionalInt.empty();
     }
   }
 
@@ -172,7 +215,7 @@ final class NfsReply {
     return true;
   }
 
-  private static void skipOpaque(ByteBuf in) {
+  static void skipOpaque(ByteBuf in) {
     in.skipBytes((in.readInt() + 3) & ~3);
   }
 }

@@ -71,7 +71,12 @@ final class Relay extends ChannelInboundHandlerAdapter {
 
   private void splice(Channel from) {
     ReplyGate gate = from.pipeline().get(ReplyGate.class);
-    if (gate == null) {
+    CallTracker calls = other.pipeline().get(CallTracker.class);
+    if (calls != null) {
+      if (calls.passableBytes() > 0) {
+        calls.passed(Splicer.move(from, other, calls.passableBytes()));
+      }
+    } else if (gate == null) {
       var _ = Splicer.move(from, other, Integer.MAX_VALUE);
     } else if (gate.passableBytes() > 0) {
       gate.passed(from.pipeline().context(gate), Splicer.move(from, other, gate.passableBytes()));
@@ -81,7 +86,15 @@ final class Relay extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    other.config().setAutoRead(context.channel().isWritable());
+    other.config().setAutoRead(context.channel().isWritable() || !context.channel().isActive());
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event == CallTracker.Event.DRAINING) {
+      Sockets.close(other);
+    }
+    context.fireUserEventTriggered(event);
   }
 
   @Override

@@ -5,25 +5,36 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Holds each reply that acknowledges an attribute change until that change is durable. Other
- * replies overtake it, as RPC allows, and only their first bytes are copied.
+ * Holds each reply that acknowledges an attribute change until that change is durable, and each
+ * successful COMMIT until the file's other syncs have ended. Other replies overtake them, as RPC
+ * allows, and only their first bytes are copied. Write verifiers get the generation of {@link
+ * WritebackErrors}.
  */
 final class ReplyGate extends ChannelInboundHandlerAdapter {
   private static final int HEAD_BYTES = 1024;
 
   private final Supplier<CompletableFuture<Void>> commitAttributes;
-  private final Runnable commitFailed;
+  private final CallTracker calls;
 
   /** Committed replies that wait for the end of the record being relayed. */
   private final Queue<ByteBuf> released = new ArrayDeque<>();
 
   /** What has not been passed on of the current record. */
   private final ByteBuf pending = Unpooled.buffer(HEAD_BYTES);
+
+  /** A generation, and the index in a record of the verifier that gets it. */
+  private record Stamp(int index, CompletableFuture<Long> generation) {
+    void applyTo(ByteBuf record) {
+      record.setLong(index, record.getLong(index) ^ generation.join());
+    }
+  }
 
   private enum State {
     INSPECTING,
@@ -33,15 +44,21 @@ final class ReplyGate extends ChannelInboundHandlerAdapter {
 
   private State state = State.INSPECTING;
 
+  /** While holding: whether the record changes attributes. */
+  private boolean setsAttributes;
+
+  /** While holding: the record's write verifier, if that still lacks its generation. */
+  private Optional<Stamp> stamp = Optional.empty();
+
   /** Of the current fragment: its length, and the sign bit if it ends the record. */
   private int marker;
 
   private int markerBytesLeft = Integer.BYTES;
   private int bodyBytesLeft;
 
-  ReplyGate(Supplier<CompletableFuture<Void>> commitAttributes, Runnable commitFailed) {
+  ReplyGate(Supplier<CompletableFuture<Void>> commitAttributes, CallTracker calls) {
     this.commitAttributes = commitAttributes;
-    this.commitFailed = commitFailed;
+    this.calls = calls;
   }
 
   @Override
@@ -107,15 +124,44 @@ final class ReplyGate extends ChannelInboundHandlerAdapter {
   }
 
   private void inspect(ChannelHandlerContext context) {
-    NfsReply.correctDirectoryDelegation(pending.slice().skipBytes(Integer.BYTES));
-    NfsReply.Kind kind = NfsReply.classify(pending.slice().skipBytes(Integer.BYTES));
-    if (kind == NfsReply.Kind.COMMIT_FAILED) {
-      commitFailed.run();
+    NfsReply.correctDirectoryDelegation(message());
+    NfsReply.Kind kind = NfsReply.classify(message());
+    OptionalInt xid = NfsReply.xid(message());
+    Optional<CallTracker.Pending> call =
+        xid.isEmpty()
+            ? Optional.empty()
+            : calls.responded(context, xid.getAsInt(), NfsReply.reportsSystemError(message()));
+    if (call.isEmpty() && kind == NfsReply.Kind.COMMIT_FAILED) {
+      calls.unknownCommitFailed();
     }
-    state = kind == NfsReply.Kind.SETS_ATTRIBUTES ? State.HOLDING : State.PASSING;
+    stamp = call.flatMap(it -> stampFor(context, it));
+    if (stamp.isPresent() && stamp.get().generation().isDone()) {
+      stamp.get().applyTo(pending);
+      stamp = Optional.empty();
+    }
+    setsAttributes = kind == NfsReply.Kind.SETS_ATTRIBUTES;
+    state = setsAttributes || stamp.isPresent() ? State.HOLDING : State.PASSING;
     if (state == State.PASSING) {
       context.fireChannelRead(takePending());
     }
+  }
+
+  /** The start of the current record, after its marker. */
+  private ByteBuf message() {
+    return pending.slice().skipBytes(Integer.BYTES);
+  }
+
+  private Optional<Stamp> stampFor(ChannelHandlerContext context, CallTracker.Pending call) {
+    OptionalInt index = NfsReply.verifierIndex(message());
+    if (index.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Stamp(
+            index.getAsInt(),
+            call.call().kind() == NfsCall.Kind.COMMIT
+                ? calls.committedGeneration(context, call.call())
+                : CompletableFuture.completedFuture(call.generation())));
   }
 
   private void endRecord(ChannelHandlerContext context) {
@@ -127,12 +173,16 @@ final class ReplyGate extends ChannelInboundHandlerAdapter {
   }
 
   private void hold(ChannelHandlerContext context, ByteBuf reply) {
+    CompletableFuture<Void> durable =
+        setsAttributes ? commitAttributes.get() : CompletableFuture.completedFuture(null);
+    Optional<Stamp> late = stamp;
+    CompletableFuture<?> stamped = late.isPresent() ? late.get().generation() : durable;
     var _ =
-        commitAttributes
-            .get()
+        CompletableFuture.allOf(durable, stamped)
             .whenCompleteAsync(
                 (_, failure) -> {
                   if (failure == null) {
+                    late.ifPresent(it -> it.applyTo(reply));
                     released.add(reply);
                     passReleased(context);
                     context.fireChannelReadComplete();

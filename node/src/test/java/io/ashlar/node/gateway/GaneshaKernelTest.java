@@ -59,10 +59,10 @@ final class GaneshaKernelTest {
       Thread.sleep(100);
     }
     channel = server.connect(loops.next(), client).get();
+    server.addHandlers(channel.pipeline());
     channel
         .pipeline()
         .addLast(
-            server.newGate(),
             new ByteToMessageDecoder() {
               @Override
               protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {

@@ -3,6 +3,8 @@ package io.ashlar.node.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -35,6 +37,7 @@ final class RelayTest {
   private final EventLoopGroup loops = Sockets.newLoops(1);
   private final CompletableFuture<Void> committed = new CompletableFuture<>();
   private final AtomicLong copiedBytes = new AtomicLong();
+  private final WritebackErrors errors = new WritebackErrors();
   private Socket client;
   private Socket server;
 
@@ -63,7 +66,8 @@ final class RelayTest {
       client = listener.accept();
       Channel toServer = connect(listener);
       server = listener.accept();
-      toServer.pipeline().addLast(new ReplyGate(() -> committed, () -> {}));
+      CallTracker calls = new CallTracker(errors, () -> {});
+      toServer.pipeline().addLast(calls, new ReplyGate(() -> committed, calls));
       loops.submit(() -> Relay.join(toClient, toServer)).get();
     }
     client.setSoTimeout(TIMEOUT_MILLIS);
@@ -149,5 +153,23 @@ final class RelayTest {
     expect(server, message);
     client.close();
     assertThat(server.getInputStream().read()).isEqualTo(-1);
+  }
+
+  @Test
+  void aSplicedSyncIsFollowedToItsFailureAfterItsClientHasLeft() throws Exception {
+    byte[] unstable = ByteBufUtil.getBytes(NfsMessages.write(1, 7, 0, false, 1 << 20));
+    byte[] stable = ByteBufUtil.getBytes(NfsMessages.write(2, 7, 0, true, 1 << 20));
+    int file = NfsCall.parse(Unpooled.wrappedBuffer(stable).skipBytes(4)).orElseThrow().file();
+    var sent = send(client, List.of(unstable, stable));
+    expect(server, unstable);
+    expect(server, stable);
+    sent.get();
+    client.shutdownOutput();
+    assertThat(client.getInputStream().read()).isEqualTo(-1);
+    assertThat(errors.presentSyncs(file)).isNotDone();
+
+    send(server, List.of(ByteBufUtil.getBytes(NfsMessages.failure(2, NfsReply.WRITE)))).get();
+    assertThat(server.getInputStream().read()).isEqualTo(-1);
+    assertThat(errors.generation(file)).isPositive();
   }
 }

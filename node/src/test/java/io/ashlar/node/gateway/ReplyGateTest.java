@@ -37,7 +37,7 @@ final class ReplyGateTest {
                 commits.add(new CompletableFuture<>());
                 return commits.getLast();
               },
-              restarts::incrementAndGet));
+              new CallTracker(new WritebackErrors(), restarts::incrementAndGet)));
 
   /** Sets the mode and these attributes. */
   private static int[] open(int attributes) {
@@ -123,7 +123,7 @@ final class ReplyGateTest {
   }
 
   @Test
-  void aFailedCommitRestartsTheServerButAFullFileSystemDoesNot() {
+  void aFailedCommitOfAnUnknownFileRestartsTheServerButAFullFileSystemDoesNot() {
     channel.writeInbound(record(reply(new int[] {38, 28})));
     assertThat(restarts).hasValue(0);
     channel.writeInbound(record(reply(new int[] {5, 28})));
