@@ -32,8 +32,29 @@ public final class Mounter {
     }
     command.addAll(List.of("--", device.toString(), target.toString()));
     ChildProcess.Result result = ChildProcess.exclusive(limit, command);
+    if (result.isOk()) {
+      return;
+    }
+    CommandException refused = ChildProcess.failure(command, result);
+    if (!fsType.equals(FileSystemKind.XFS.type()) || !completesGrowth(device, refused)) {
+      throw refused;
+    }
+    result = ChildProcess.exclusive(limit, command);
     if (!result.isOk()) {
       throw ChildProcess.failure(command, result);
+    }
+  }
+
+  /** Whether the kernel has called an XFS corrupt because of a growth, which is now complete. */
+  private boolean completesGrowth(Path device, CommandException refused) {
+    if (!refused.getMessage().contains("Structure needs cleaning")) {
+      return false;
+    }
+    try {
+      return XfsGrowthRecovery.complete(device, limit);
+    } catch (IOException failed) {
+      refused.addSuppressed(failed);
+      return false;
     }
   }
 
