@@ -17,6 +17,7 @@ import io.ashlar.model.internal.CloneLink;
 import io.ashlar.model.internal.Durability;
 import io.ashlar.model.internal.Durability.Departure;
 import io.ashlar.model.internal.MultiAttachment;
+import io.ashlar.model.internal.RollbackProgress;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,7 +51,13 @@ public final class MembershipMapping {
         message.getRollback(),
         Optional.of(message.getRollbackUnstarted()),
         message.getMultiAttachmentsList().stream().map(MembershipMapping::multiAttachment).toList(),
-        Optional.of(durability(message.getDurability())));
+        Optional.of(durability(message.getDurability())),
+        message.hasRollbackProgress()
+            ? Optional.of(
+                new RollbackProgress(
+                    message.getRollbackProgress().getCheckedExtents(),
+                    message.getRollbackProgress().getWritingEpoch()))
+            : Optional.empty());
   }
 
   private static Durability durability(io.ashlar.control.v1.Durability message) {
@@ -100,6 +107,14 @@ public final class MembershipMapping {
             .setSettled(membership.settled())
             .setRollback(membership.rollback())
             .setRollbackUnstarted(membership.canCancelRollback());
+    membership
+        .rollbackProgress()
+        .ifPresent(
+            it ->
+                message
+                    .getRollbackProgressBuilder()
+                    .setCheckedExtents(it.checkedExtents())
+                    .setWritingEpoch(it.writingEpoch()));
     membership.coordinator().ifPresent(ref -> message.setCoordinator(message(ref)));
     membership
         .attachment()

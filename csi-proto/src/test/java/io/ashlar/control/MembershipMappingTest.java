@@ -12,6 +12,7 @@ import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.View;
+import io.ashlar.model.internal.RollbackProgress;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -25,18 +26,19 @@ final class MembershipMappingTest {
   void aMembershipComesBackAsItWas() {
     Membership membership =
         new Membership(
-            3,
-            4,
-            Optional.of(new CoordinatorRef(NODE, 5, 6)),
-            Optional.of(new Attachment(new NodeId("node-2"), "boot")),
-            7,
-            2,
-            List.of(
-                new Member(8, NODE, "default", 9, ReplicaState.IN_SYNC, 10, 11, false),
-                new Member(
-                    12, new NodeId("node-3"), "ssd", 13, ReplicaState.SYNCING, 14, 15, true)),
-            List.of(new Snapshot(16, Version.of(1, 17))),
-            18);
+                3,
+                4,
+                Optional.of(new CoordinatorRef(NODE, 5, 6)),
+                Optional.of(new Attachment(new NodeId("node-2"), "boot")),
+                7,
+                2,
+                List.of(
+                    new Member(8, NODE, "default", 9, ReplicaState.IN_SYNC, 10, 11, false),
+                    new Member(
+                        12, new NodeId("node-3"), "ssd", 13, ReplicaState.SYNCING, 14, 15, true)),
+                List.of(new Snapshot(16, Version.of(1, 17))),
+                18)
+            .withRollbackProgress(new RollbackProgress(19, 20));
 
     assertThat(MembershipMapping.membership(MembershipMapping.message(membership).build()))
         .isEqualTo(membership);

@@ -3,6 +3,7 @@ package io.ashlar.model;
 import io.ashlar.model.internal.Durability;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachment;
+import io.ashlar.model.internal.RollbackProgress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.function.UnaryOperator;
  * @param rollbackUnstarted see {@link #canCancelRollback}; false is stored as empty
  * @param multiAttachments the nodes that use it at once; empty if it is attached to a single node
  * @param durability see {@link #durable}; {@link Durability#NONE} is stored as empty
+ * @param rollbackProgress of the pending rollback, once a coordinator has recorded any
  */
 public record Membership(
     @StoredAs("lineage") long lineage,
@@ -39,7 +41,8 @@ public record Membership(
     @StoredAs("rollback") Integer rollback,
     @StoredAs(value = "rollbackUnstarted", since = 2) Optional<Boolean> rollbackUnstarted,
     @StoredAs(value = "multiAttachments", since = 3) List<MultiAttachment> multiAttachments,
-    @StoredAs(value = "durability", since = 6) Optional<Durability> durability) {
+    @StoredAs(value = "durability", since = 6) Optional<Durability> durability,
+    @StoredAs(value = "rollbackProgress", since = 6) Optional<RollbackProgress> rollbackProgress) {
 
   /** See {@link #generationOf}. */
   public static final long NOT_ATTACHED = -1;
@@ -56,6 +59,8 @@ public record Membership(
     multiAttachments = multiAttachments == null ? List.of() : List.copyOf(multiAttachments);
     boolean nothingKnown = durability == null || durability.equals(Optional.of(Durability.NONE));
     durability = nothingKnown ? Optional.empty() : durability;
+    rollbackProgress =
+        rollback == 0 || rollbackProgress == null ? Optional.empty() : rollbackProgress;
   }
 
   /** Without evidence of flushed writes. */
@@ -83,6 +88,7 @@ public record Membership(
         rollback,
         rollbackUnstarted,
         multiAttachments,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -249,7 +255,8 @@ public record Membership(
         rollback,
         rollbackUnstarted,
         next,
-        durability);
+        durability,
+        rollbackProgress);
   }
 
   /** What the replicas are known to have synced. */
@@ -272,7 +279,8 @@ public record Membership(
         rollback,
         rollbackUnstarted,
         multiAttachments,
-        Optional.of(next));
+        Optional.of(next),
+        rollbackProgress);
   }
 
   public Membership withEpoch(int next) {
@@ -288,7 +296,8 @@ public record Membership(
         rollback,
         rollbackUnstarted,
         multiAttachments,
-        durability);
+        durability,
+        rollbackProgress);
   }
 
   public Membership withCoordinator(Optional<CoordinatorRef> next) {
@@ -304,7 +313,8 @@ public record Membership(
         rollback,
         rollbackUnstarted,
         multiAttachments,
-        durability);
+        durability,
+        rollbackProgress);
   }
 
   public Membership withAttachment(Optional<Attachment> next, long nextGeneration) {
@@ -320,7 +330,8 @@ public record Membership(
         rollback,
         rollbackUnstarted,
         multiAttachments,
-        durability);
+        durability,
+        rollbackProgress);
   }
 
   /** Settled only grows. */
@@ -337,7 +348,8 @@ public record Membership(
         rollback,
         rollbackUnstarted,
         multiAttachments,
-        durability);
+        durability,
+        rollbackProgress);
   }
 
   public Membership withMembers(List<Member> next) {
@@ -353,7 +365,8 @@ public record Membership(
         rollback,
         rollbackUnstarted,
         multiAttachments,
-        durability);
+        durability,
+        rollbackProgress);
   }
 
   public Membership withSnapshots(List<Snapshot> next) {
@@ -369,7 +382,8 @@ public record Membership(
         rollback,
         rollbackUnstarted,
         multiAttachments,
-        durability);
+        durability,
+        rollbackProgress);
   }
 
   /** The same with one more, which is newer than all others. */
@@ -379,6 +393,7 @@ public record Membership(
     return withSnapshots(next);
   }
 
+  /** Also for the same number, it starts from the beginning. */
   public Membership withRollback(int number) {
     return new Membership(
         lineage,
@@ -392,7 +407,26 @@ public record Membership(
         number,
         rollbackUnstarted,
         multiAttachments,
-        durability);
+        durability,
+        Optional.empty());
+  }
+
+  @Internal
+  public Membership withRollbackProgress(RollbackProgress progress) {
+    return new Membership(
+        lineage,
+        epoch,
+        coordinator,
+        attachment,
+        generation,
+        settled,
+        members,
+        snapshots,
+        rollback,
+        rollbackUnstarted,
+        multiAttachments,
+        durability,
+        Optional.of(progress));
   }
 
   /** Whether a rollback is pending that has certainly not changed any block yet. */
@@ -413,7 +447,8 @@ public record Membership(
         rollback,
         Optional.of(unstarted),
         multiAttachments,
-        durability);
+        durability,
+        rollbackProgress);
   }
 
   public Optional<Snapshot> snapshot(int number) {

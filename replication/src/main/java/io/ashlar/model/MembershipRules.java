@@ -95,6 +95,7 @@ public final class MembershipRules {
         || after.settled() != before.settled()
         || !after.snapshots().equals(before.snapshots())
         || !after.rollback().equals(before.rollback())
+        || !after.rollbackProgress().equals(before.rollbackProgress())
         || after.canCancelRollback() != before.canCancelRollback()) {
       return refused("opening may not change members, settled, snapshots or a rollback");
     }
@@ -370,7 +371,8 @@ public final class MembershipRules {
         before.rollback(),
         before.rollbackUnstarted(),
         before.multiAttachments(),
-        before.durability());
+        before.durability(),
+        before.rollbackProgress());
   }
 
   /** What a replica is told with a promise. */

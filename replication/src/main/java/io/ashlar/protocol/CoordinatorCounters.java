@@ -1,5 +1,7 @@
 package io.ashlar.protocol;
 
+import io.ashlar.model.internal.Internal;
+
 /**
  * Counters of one coordinator instance, for metrics and the simulation's summary. Loop thread only.
  */
@@ -19,6 +21,9 @@ public final class CoordinatorCounters {
 
   /** How far a rollback has come through the volume. */
   public long rollbackPositionBytes;
+
+  /** Blocks that a rollback has read from its snapshot. */
+  @Internal public long rollbackBlocksRead;
 
   public long readsOverlappingWrites;
   public long uncertainSwaps;

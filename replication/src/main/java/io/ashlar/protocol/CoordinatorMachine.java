@@ -343,6 +343,7 @@ public final class CoordinatorMachine {
     counters.readsOverlappingWrites = reads.overlapping();
     counters.blocksRepaired = reads.repaired();
     rollback.ifPresent(it -> counters.blocksRolledBack = it.blocksDone());
+    rollback.ifPresent(it -> counters.rollbackBlocksRead = it.blocksRead());
     rollback.ifPresent(it -> counters.rollbackPositionBytes = it.positionBytes());
     return counters;
   }
@@ -578,6 +579,7 @@ public final class CoordinatorMachine {
       return;
     }
     if (record.membership().rollback() == 0) {
+      counters.rollbackBlocksRead = wanted.blocksRead();
       rollback = Optional.empty();
       effects.log(opening.volume(), "event=rolled_back blocks=" + wanted.blocksWritten());
       effects.serving(record.current());

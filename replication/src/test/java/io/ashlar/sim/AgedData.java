@@ -7,6 +7,7 @@ import io.ashlar.model.MembershipRules;
 import io.ashlar.model.Snapshot;
 import io.ashlar.sim.Liveness.Interruption;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -205,9 +206,52 @@ final class AgedData {
     verifyRollback(cluster, volume, snapshot);
   }
 
+  /**
+   * A rollback whose node is killed after every tenth of its reads finishes, and reads at most half
+   * as much again as an undisturbed one.
+   */
+  void rollbackKilledOften(int pages, boolean scattered) {
+    long undisturbed = 2L * pages * PAGE_BLOCKS; // the dry run, and the writing pass
+    long read = rollBackKilledEvery(undisturbed / 10, pages, scattered);
+    if (read > 1.5 * undisturbed) {
+      throw new SimFailure("read %s blocks instead of %s".formatted(read, undisturbed));
+    }
+  }
+
+  /** Returns the blocks that it has read from the snapshot. */
+  private long rollBackKilledEvery(long blocks, int pages, boolean scattered) {
+    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveNode node = cluster.node(0);
+    LiveVolume volume = cluster.volume(1);
+    Snapshot snapshot =
+        overwrite(volume, scattered ? shuffled(pages) : IntStream.range(0, pages).toArray(), pages);
+    long read = 0;
+    for (int kills = 0; ; kills++) {
+      cluster.atMost("kills", kills, 20);
+      volume.open(node);
+      cluster.await(
+          "the rollback", 600, () -> volume.isServing() || volume.rollbackBlocksRead() >= blocks);
+      read += volume.rollbackBlocksRead();
+      if (volume.isServing()) {
+        verifyRollback(cluster, volume, snapshot);
+        return read;
+      }
+      if (kills % 3 == 2) {
+        node.losePower();
+      } else {
+        node.kill();
+      }
+      node.start();
+    }
+  }
+
   /** Leaves the volume detached, with a pending rollback to the returned snapshot. */
   private Snapshot overwrite(LiveVolume volume, int pages, int written) {
-    int[] order = shuffled(pages);
+    return overwrite(volume, shuffled(pages), written);
+  }
+
+  private Snapshot overwrite(LiveVolume volume, int[] order, int written) {
+    int pages = order.length;
     write(List.of(volume), order, written);
     Snapshot snapshot = volume.snapshot(1);
     write(List.of(volume), order, written);

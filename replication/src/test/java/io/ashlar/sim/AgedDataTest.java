@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The {@link AgedData} workloads, and the rules of reading in disk order. */
 final class AgedDataTest {
@@ -43,6 +44,12 @@ final class AgedDataTest {
   @Test
   void aRollbackReadsInDiskOrder() {
     assertThatCode(() -> aged.rollBack(2)).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRollbackThatIsKilledEveryTenthOfTheWayResumes(boolean scattered) {
+    assertThatCode(() -> aged.rollbackKilledOften(6_144, scattered)).doesNotThrowAnyException();
   }
 
   @Test

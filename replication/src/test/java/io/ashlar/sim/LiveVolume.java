@@ -198,6 +198,14 @@ final class LiveVolume implements RecordStore {
     cluster.await("attaching", 30, () -> serving);
   }
 
+  long rollbackBlocksRead() {
+    return coordinator.machine().counters().rollbackBlocksRead;
+  }
+
+  boolean isServing() {
+    return serving;
+  }
+
   /** Starts a coordinator, and does not wait until it serves. */
   void open(LiveNode node) {
     serving = false;

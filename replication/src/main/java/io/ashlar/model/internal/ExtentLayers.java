@@ -45,6 +45,16 @@ public record ExtentLayers(long version, List<Layer> layers) {
     return past.differences(current());
   }
 
+  /** The blocks of the volume whose data is newer than a version, as a mask. */
+  public long writtenAfter(long version) {
+    Content now = current();
+    long mask = 0;
+    for (int i = 0; i < EXTENT_BLOCKS; i++) {
+      mask |= now.version(i) > version ? 1L << i : 0;
+    }
+    return mask;
+  }
+
   /** The content of the volume or of one snapshot. Mutable, so that visiting all takes one pass. */
   public static final class Content {
     private final List<Layer> layers;

@@ -10,9 +10,12 @@ import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Payload;
 import io.ashlar.model.Address;
+import io.ashlar.model.Blocks;
 import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.Internal;
+import io.ashlar.model.internal.RollbackProgress;
 import io.ashlar.protocol.io.ReadPath;
 import io.ashlar.protocol.io.RequestDispatcher;
 import io.ashlar.protocol.state.CoordinatorContext;
@@ -20,12 +23,15 @@ import io.ashlar.protocol.state.RecordClient;
 import io.ashlar.store.internal.BulkBudget;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
  * Reverts the volume to a snapshot before the front-end starts. Differences are applied as ordinary
  * writes, so versions never decrease, and resync, newer snapshots and encryption need no special
- * case. It is idempotent: after an interruption it starts over. Loop thread only.
+ * case. It is idempotent, and from feature level 6 resumes by its {@link RollbackProgress}. Loop
+ * thread only.
  *
  * <p>While the record marks the rollback as unstarted, it is a dry run that only checks that the
  * snapshot's blocks are readable. The mark is cleared before the first write (I22), so a rollback
@@ -38,6 +44,10 @@ public final class Rollback {
   private static final int BURST_BLOCKS = 2 * EXTENT_BLOCKS;
 
   private static final long RETRY_NANOS = 1_000_000_000L;
+
+  // The dry run records its progress after each eighth of its duration so far, within these bounds.
+  private static final long RECORD_NANOS_MIN = 20_000_000L;
+  private static final long RECORD_NANOS_MAX = 30_000_000_000L;
 
   /**
    * Adjacent blocks of one extent.
@@ -53,12 +63,20 @@ public final class Rollback {
   private final long session;
   private final Deque<Piece> pieces = new ArrayDeque<>();
   private final RollbackScan scan;
+
+  /** The first block of each piece that is queued or in flight. */
+  private final TreeSet<Long> unfinished = new TreeSet<>();
+
+  private final int firstEpoch;
+  private final long begunAt;
+  private long recordedAt;
   private boolean dryRun;
   private int blocksInFlight;
   private long position;
   private long retryAt;
   private boolean flushing;
   private boolean durable;
+  private long blocksRead;
   private long blocksWritten;
   private long blocksDone;
   private String waitsFor = "";
@@ -74,8 +92,25 @@ public final class Rollback {
         new RollbackScan(
             context,
             snapshot,
-            (first, count, differs) -> pieces.add(new Piece(first, count, differs)));
+            (first, count, differs) -> enqueue(new Piece(first, count, differs)));
     this.dryRun = context.record().membership().canCancelRollback();
+    this.firstEpoch = context.epoch();
+    this.begunAt = context.now();
+    this.recordedAt = begunAt;
+    context.record().membership().rollbackProgress().ifPresent(this::resume);
+  }
+
+  private void resume(RollbackProgress progress) {
+    if (progress.isWriting()) {
+      scan.skipWrittenSince(progress.writingEpoch());
+    } else if (dryRun) {
+      scan.resumeAt(progress.checkedExtents());
+    }
+  }
+
+  private void enqueue(Piece piece) {
+    pieces.add(piece);
+    unfinished.add(piece.firstBlock);
   }
 
   /** Lets it read in disk order, within the budget of the coordinator's own replica. */
@@ -94,6 +129,12 @@ public final class Rollback {
   /** Whether all in-sync members durably hold the snapshot's content. */
   public boolean done() {
     return durable;
+  }
+
+  /** Blocks of the snapshot that it has asked for, in both passes. */
+  @Internal
+  public long blocksRead() {
+    return blocksRead;
   }
 
   public long blocksWritten() {
@@ -138,7 +179,45 @@ public final class Rollback {
         flushing = true;
         submit(Kind.FLUSH, 0, 0, null, this::flushed);
       }
+    } else if (!flushing) {
+      recordProgress();
     }
+  }
+
+  private boolean mayRecord() {
+    return !context.record().busy() && !context.record().uncertain() && context.policy().mayIssue();
+  }
+
+  private boolean recordsProgress() {
+    return context.members().allSupport(Feature.RESUMPTION.level());
+  }
+
+  /** Nothing waits for it: a record that lags only costs reads after an interruption. */
+  private void recordProgress() {
+    if (!recordsProgress() || !mayRecord()) {
+      return;
+    }
+    Membership membership = context.record().membership();
+    Optional<RollbackProgress> recorded = membership.rollbackProgress();
+    long interval = Math.clamp((recordedAt - begunAt) / 8, RECORD_NANOS_MIN, RECORD_NANOS_MAX);
+    if (membership.rollback() != snapshot.number()
+        || recorded.filter(RollbackProgress::isWriting).isPresent()
+        || (dryRun && context.now() - recordedAt < interval)) {
+      return;
+    }
+    RollbackProgress next =
+        dryRun
+            ? RollbackProgress.checkedUpTo(finishedExtents())
+            : RollbackProgress.writingSince(firstEpoch);
+    if (!recorded.equals(Optional.of(next))) {
+      recordedAt = context.now();
+      context.record().compareAndSet(membership.withRollbackProgress(next), context.now());
+    }
+  }
+
+  private long finishedExtents() {
+    long extents = Math.min(scan.handedOutBelow(), Blocks.extentsIn(context.sizeBytes()));
+    return unfinished.isEmpty() ? extents : Math.min(extents, unfinished.first() / EXTENT_BLOCKS);
   }
 
   private boolean hasPiece() {
@@ -149,13 +228,18 @@ public final class Rollback {
   }
 
   private void startWriting() {
-    RecordClient record = context.record();
-    if (record.busy() || record.uncertain() || !context.policy().mayIssue()) {
+    if (!mayRecord()) {
       return;
     }
+    RecordClient record = context.record();
     Membership membership = record.membership();
     if (membership.canCancelRollback()) {
-      record.compareAndSet(membership.withRollbackUnstarted(false), context.now());
+      Membership started = membership.withRollbackUnstarted(false);
+      record.compareAndSet(
+          recordsProgress()
+              ? started.withRollbackProgress(RollbackProgress.writingSince(firstEpoch))
+              : started,
+          context.now());
     } else if (membership.rollback() == snapshot.number()) {
       dryRun = false;
       waitsFor = "";
@@ -223,6 +307,7 @@ public final class Rollback {
    *     is lost too, reads of it keep failing
    */
   private void restore(Piece piece, BlockRun present) {
+    blocksRead += piece.count;
     reads.read(
         Address.of(snapshot.number(), piece.firstBlock),
         piece.count,
@@ -246,16 +331,17 @@ public final class Rollback {
   /** A failed piece is retried last, since the others may free space for it. */
   private void ended(Piece piece, Status status) {
     blocksInFlight -= piece.count;
+    unfinished.remove(piece.firstBlock);
     if (status == Status.IO_ERROR && (piece.count > 1 || piece.differs)) {
       for (int i = 0; i < piece.count; i++) {
-        pieces.add(new Piece(piece.firstBlock + i, 1, false));
+        enqueue(new Piece(piece.firstBlock + i, 1, false));
       }
       return;
     }
     if (status == Status.OK) {
       blocksDone += piece.count;
     } else {
-      pieces.add(piece);
+      enqueue(piece);
       waitsFor =
           String.format(
                   "rollback to snapshot %s is retrying: block %s failed with %s",

@@ -5,6 +5,7 @@ import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.BlockSpan;
 import io.ashlar.model.internal.ChangedExtents;
@@ -21,6 +22,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -32,6 +34,7 @@ import java.util.function.Supplier;
  */
 final class RollbackScan {
   private static final int REQUESTS_MAX = 16;
+  private static final int FIRST_WINDOW_EXTENTS = 8;
   private static final long RETRY_NANOS = 1_000_000_000L;
 
   /** Receives blocks within one extent. */
@@ -46,8 +49,11 @@ final class RollbackScan {
   private final Snapshot snapshot;
   private final Listener listener;
   private final Deque<Long> toCompare = new ArrayDeque<>();
+
+  /** The extent of each request in flight. */
+  private final PriorityQueue<Long> requested = new PriorityQueue<>();
+
   private long nextToList;
-  private int inFlight;
   private long retryAt;
   private long equalBlocks;
   private Supplier<BulkBudget> budget = () -> BulkBudget.NONE;
@@ -61,6 +67,12 @@ final class RollbackScan {
   private long windowStart;
   private boolean closed;
 
+  /** Blocks with a higher version are restored already. */
+  private long restoredAfter = Long.MAX_VALUE;
+
+  private boolean growsWindows;
+  private long comparedExtents;
+
   RollbackScan(CoordinatorContext context, Snapshot snapshot, Listener listener) {
     this.context = context;
     this.snapshot = snapshot;
@@ -72,12 +84,39 @@ final class RollbackScan {
   }
 
   boolean isFinished() {
-    return nextToList == ChangedExtents.END && toCompare.isEmpty() && inFlight == 0 && plan == null;
+    return nextToList == ChangedExtents.END
+        && toCompare.isEmpty()
+        && requested.isEmpty()
+        && plan == null;
   }
 
   /** Requires that it is finished. */
   void restart() {
     nextToList = 0;
+    growsWindows = false;
+  }
+
+  /**
+   * Continues an interrupted pass that changes nothing. Each interruption loses a window, so from
+   * now on none is more than half of what this attempt has done.
+   */
+  void resumeAt(long extent) {
+    nextToList = extent;
+    growsWindows = true;
+  }
+
+  /** Skips the blocks that were written in this epoch or later. */
+  void skipWrittenSince(int epoch) {
+    restoredAfter = Version.of(epoch, 0);
+  }
+
+  /** All blocks of the extents below this one have been handed out. */
+  long handedOutBelow() {
+    long extent = toCompare.isEmpty() ? nextToList : toCompare.peek();
+    if (!requested.isEmpty()) {
+      extent = Math.min(extent, requested.peek());
+    }
+    return plan == null ? extent : Math.min(extent, plan.firstExtent());
   }
 
   /** Returns the plan's heap. The scan then never finishes. */
@@ -113,7 +152,7 @@ final class RollbackScan {
     if (readable.isEmpty() || context.now() < retryAt || closed) {
       return;
     }
-    if (plan != null && inFlight == 0 && plan.isCollecting() && isWindowAtEnd()) {
+    if (plan != null && requested.isEmpty() && plan.isCollecting() && isWindowAtEnd()) {
       windowStart = plan.firstExtent();
       plan.endCollecting();
       plannedBlocks = plan.hasBatch() ? plan.blocksLeft() : 0;
@@ -121,10 +160,10 @@ final class RollbackScan {
     if (plan != null && !plan.isCollecting()) {
       pumpPlan(readable.getFirst());
     } else if (plan == null || !plan.isFull()) {
-      while (inFlight < REQUESTS_MAX && !toCompare.isEmpty()) {
+      while (requested.size() < REQUESTS_MAX && !toCompare.isEmpty()) {
         compare(readable.getFirst(), toCompare.poll(), true);
       }
-      if (inFlight == 0 && nextToList < ChangedExtents.END) {
+      if (requested.isEmpty() && nextToList < ChangedExtents.END) {
         list(readable.getFirst());
       }
     }
@@ -142,7 +181,7 @@ final class RollbackScan {
     if (plan.hasBatch()) {
       plan.takeBatch().forEach(run -> report(run.firstBlock(), run.count(), true));
     } else if (!isInDiskOrder() && plan.hasExtents()) {
-      while (inFlight < REQUESTS_MAX && plan.hasExtents()) {
+      while (requested.size() < REQUESTS_MAX && plan.hasExtents()) {
         compare(member, plan.takeExtent(), false);
       }
     } else {
@@ -160,6 +199,7 @@ final class RollbackScan {
             : new Message.ListExtents(id, context.epoch(), snapshot.version(), nextToList);
     send(
         member,
+        nextToList,
         request,
         response -> {
           if (response instanceof Sweep.Changes changes) {
@@ -178,6 +218,7 @@ final class RollbackScan {
   private void compare(MemberLink member, long extent, boolean isFirstVisit) {
     send(
         member,
+        extent,
         new Sweep.Describe(
             context.members().nextRequest(),
             context.epoch(),
@@ -189,7 +230,10 @@ final class RollbackScan {
             reportExtent(extent, -1, false);
             return;
           }
-          long changed = described.layers().changedSince(snapshot);
+          long changed =
+              described.layers().changedSince(snapshot)
+                  & ~described.layers().writtenAfter(restoredAfter);
+          comparedExtents++;
           equalBlocks += isFirstVisit ? Long.bitCount(~changed) : 0;
           Optional<MemberLink> planned =
               isFirstVisit && changed != 0 ? plannedReplica() : Optional.empty();
@@ -213,6 +257,7 @@ final class RollbackScan {
   private void offer(MemberLink local, long extent, long changed) {
     send(
         local,
+        extent,
         new Sweep.Locate(
             context.members().nextRequest(),
             context.epoch(),
@@ -231,6 +276,9 @@ final class RollbackScan {
   private long add(long extent, BlockPositions positions, int cachedExtents) {
     if (plan == null && positions.isScattered()) {
       plan = new BulkPlan(budget.get());
+      if (growsWindows) {
+        plan.limit(Math.clamp(comparedExtents / 2, FIRST_WINDOW_EXTENTS, Integer.MAX_VALUE));
+      }
     }
     if (plan == null) {
       return 0;
@@ -256,21 +304,21 @@ final class RollbackScan {
   /**
    * @param then gets null after a disconnect
    */
-  private void send(MemberLink member, Message request, Consumer<Message> then) {
-    inFlight++;
+  private void send(MemberLink member, long extent, Message request, Consumer<Message> then) {
+    requested.add(extent);
     member.send(
         request,
         new ResponseHandler() {
           @Override
           public void onResponse(Message response, long now) {
-            inFlight--;
+            requested.remove(extent);
             then.accept(response);
             context.members().handleRefusal(member, response, now);
           }
 
           @Override
           public void onDisconnect() {
-            inFlight--;
+            requested.remove(extent);
             then.accept(null);
           }
         },
