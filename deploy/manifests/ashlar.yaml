@@ -2489,9 +2489,11 @@ webhooks:
       service: {name: ashlar-pod-placement, namespace: ashlar, path: /note-evictions}
     rules:
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction], scope: Namespaced}
+      # A rollout does not stop a node daemon whose disk hangs, since that could not exit.
+      - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods], scope: Namespaced}
     matchConditions:
       - name: of-a-guard
-        expression: request.namespace == "ashlar" && request.name.startsWith("ashlar-drain-guard-")
+        expression: request.namespace == "ashlar" && has(request.name) && ((request.operation == "CREATE" && request.name.startsWith("ashlar-drain-guard-")) || (request.operation == "DELETE" && request.name.startsWith("ashlar-node-")))
 ---
 # Source: ashlar/templates/driver.yaml
 apiVersion: storage.k8s.io/v1

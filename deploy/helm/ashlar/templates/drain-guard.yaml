@@ -164,9 +164,11 @@ webhooks:
       service: {name: ashlar-pod-placement, namespace: {{ .Release.Namespace }}, path: /note-evictions}
     rules:
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction], scope: Namespaced}
+      # A rollout does not stop a node daemon whose disk hangs, since that could not exit.
+      - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods], scope: Namespaced}
     matchConditions:
       - name: of-a-guard
-        expression: request.namespace == "{{ .Release.Namespace }}" && request.name.startsWith("ashlar-drain-guard-")
+        expression: request.namespace == "{{ .Release.Namespace }}" && has(request.name) && ((request.operation == "CREATE" && request.name.startsWith("ashlar-drain-guard-")) || (request.operation == "DELETE" && request.name.startsWith("ashlar-node-")))
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -11,6 +11,7 @@ import io.ashlar.controller.http.ControllerMetrics;
 import io.ashlar.controller.internal.declared.ClaimScheduleReconciler;
 import io.ashlar.controller.internal.declared.OperationReconciler;
 import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.internal.history.TrustedTime;
 import io.ashlar.controller.internal.node.ClusterIdService;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.operation.StallDetector;
@@ -104,6 +105,8 @@ final class ControlPlane {
   private final LeaderElection election;
   private final FeatureGate features;
   private final Metadata metadata;
+  private final TrustedTime trustedTime;
+  private final LogTailEvents logTails;
   private final FeatureNegotiation negotiation;
 
   /**
@@ -138,6 +141,7 @@ final class ControlPlane {
                     it ->
                         StoredDefaults.open(store, config.automation().maxFeatureLevel())
                             .appliedTo(it.machines())));
+    trustedTime = new TrustedTime(store, features::reached, nodes.time());
     NodeLinks links = connect.apply(nodes);
     channels = links.channels();
     cluster = cluster(storeClock, nodes, links.agents());
@@ -153,6 +157,7 @@ final class ControlPlane {
             config.automation().featureLevelSoak(),
             platform);
     tasks = new PeriodicTasks(cluster, backend, stats, config.automation());
+    logTails = new LogTailEvents(new Events(Optional.of(tasks.eventLog())));
     startObserving();
     controllers = startPresence();
     ClusterIdentity identity = new ClusterIdentity(store, platform.rng()::nextLong);
@@ -175,7 +180,8 @@ final class ControlPlane {
                 backend.claims(),
                 keys,
                 new TrashPolicy(config.automation().keepDeleted(), backend.claimObjects()),
-                new Histories.Backups(catalog::withTerm, identity::id)),
+                new Histories.Backups(catalog::withTerm, identity::id),
+                Optional.of(trustedTime)),
             config.times().callWait());
     backups =
         new BackupContext(
@@ -200,6 +206,7 @@ final class ControlPlane {
     backend.resources().ifPresent(it -> startDeclared(it, store, claims.orElseThrow()));
     status.include(() -> StartFindings.ofRefusals(clusterIds));
     reportDependencies();
+    reportLogTails();
     reportStalls(claims);
     backend.orchestrator().map(Orchestrator::machines).ifPresent(this::reportRegistrations);
   }
@@ -251,7 +258,21 @@ final class ControlPlane {
   }
 
   void observeHeartbeat(HeartbeatRequest heartbeat) {
+    logTails.observe(heartbeat);
     cluster.nodes().dependencies().report(heartbeat, Instant.ofEpochMilli(platform.epochMillis()));
+  }
+
+  private void reportLogTails() {
+    parts
+        .add(new Periodic(platform))
+        .every(
+            TICK.multipliedBy(5),
+            "log-tail-events",
+            () ->
+                logTails.step(
+                    leader.leads(),
+                    cluster.nodes()::isReachable,
+                    id -> cluster.cachedVolume(id).isPresent()));
   }
 
   private void reportDependencies() {
@@ -329,6 +350,14 @@ final class ControlPlane {
         Duration.ofMinutes(1),
         "node-levels",
         () -> features.retainNodes(node -> cluster.nodes().find(node).isPresent()));
+    periodic.every(
+        TrustedTime.STEP_INTERVAL,
+        "trusted-time",
+        () -> {
+          if (cluster.nodes().haveSpoken()) {
+            trustedTime.step();
+          }
+        });
     tasks.observe(periodic);
   }
 

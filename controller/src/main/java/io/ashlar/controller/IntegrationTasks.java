@@ -13,6 +13,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.internal.progress.Dependencies;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.KeySources;
+import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -46,6 +47,7 @@ final class IntegrationTasks implements AutoCloseable {
     placement = wanted.podPlacement().flatMap(options -> backend.placePods(options, locations));
     placement.ifPresent(
         it -> maintain(it, () -> config.automation().podFailover() && leads.getAsBoolean()));
+    placement.ifPresent(it -> it.server().guardDaemons(node -> hasStalledDisk(cluster, node)));
     Optional<ClusterKeyStore> keyStore =
         wanted.clusterKeySecret().flatMap(backend::clusterKeyStore);
     keys =
@@ -95,6 +97,10 @@ final class IntegrationTasks implements AutoCloseable {
 
   WrappingKeys keys() {
     return keys;
+  }
+
+  private static boolean hasStalledDisk(Cluster cluster, String node) {
+    return !cluster.nodes().dependencies().stalledDisks(new NodeId(node)).isEmpty();
   }
 
   private void maintain(PodPlacement pods, BooleanSupplier mayDelete) {

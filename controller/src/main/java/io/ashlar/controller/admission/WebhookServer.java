@@ -3,6 +3,7 @@ package io.ashlar.controller.admission;
 import io.ashlar.controller.internal.drain.EvictionProbes;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.http.GuardedHttp;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.tls.TlsIdentity;
 import io.javalin.http.Context;
 import java.io.IOException;
@@ -14,13 +15,14 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@link PodAdmission} and observes evictions over TLS, with a certificate from the
- * cluster's own authority.
+ * Serves {@link PodAdmission} and {@link DaemonGuard}, and observes evictions over TLS, with a
+ * certificate from the cluster's own authority.
  */
 public final class WebhookServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WebhookServer.class);
@@ -30,6 +32,7 @@ public final class WebhookServer implements AutoCloseable {
   private static final int WARM_UP_MILLIS = 10_000;
 
   private volatile CertificateAuthority authority;
+  private volatile DaemonGuard daemons = new DaemonGuard(_ -> false);
   private final String dnsName;
   private final SslContextFactory.Server tls = new SslContextFactory.Server();
   private final GuardedHttp server;
@@ -76,8 +79,18 @@ public final class WebhookServer implements AutoCloseable {
     String review(byte[] body) throws IOException;
   }
 
-  private static String note(byte[] body, Consumer<String> evictions) throws IOException {
+  /** From now on, a rollout may not stop the daemon of a node that has a stalled disk. */
+  @Internal
+  public void guardDaemons(Predicate<String> hasStalledDisk) {
+    daemons = new DaemonGuard(hasStalledDisk);
+  }
+
+  private String note(byte[] body, Consumer<String> evictions) throws IOException {
     AdmissionReview review = AdmissionReview.parse(body);
+    if (DaemonGuard.isDeletion(review)) {
+      daemons.review(review);
+      return review.reply().toString();
+    }
     if (review.evictedPod().filter(pod -> pod.endsWith(EvictionProbes.SUFFIX)).isPresent()) {
       review.deny(EvictionProbes.STATUS, "the webhook is reachable");
     }

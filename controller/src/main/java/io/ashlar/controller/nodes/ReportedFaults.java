@@ -46,7 +46,7 @@ public final class ReportedFaults {
       case OUT_OF_SPACE -> Optional.of(VolumeFault.Kind.OUT_OF_SPACE);
       case DATA_LOST -> Optional.of(VolumeFault.Kind.DATA_LOST);
       case STALLED -> Optional.of(VolumeFault.Kind.STALLED);
-      case KIND_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
+      case TAIL_UNVERIFIED, KIND_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
     };
   }
 

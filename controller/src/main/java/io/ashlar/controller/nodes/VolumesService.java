@@ -107,6 +107,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     requireKnown(caller);
     requireOpenable(record);
     if (!record.membership().names(caller.instance())) {
+      requireNotRestored(current);
       requireReported(record);
     }
     MembershipRules.refusal(caller, record.membership(), next)
@@ -152,6 +153,15 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
           record.id(),
           record.exists() ? "fenced" : "created or deleted");
     }
+  }
+
+  /**
+   * A controller that has run through a restore would notice it only at its next tick. The age is
+   * read after the record, so a still later restore either fails the write or leaves this record.
+   */
+  private void requireNotRestored(Versioned<VolumeRecord> volume) {
+    clock.verify();
+    var _ = sure(volume);
   }
 
   /** A new coordinator would overwrite the promises that reveal a restored record. */

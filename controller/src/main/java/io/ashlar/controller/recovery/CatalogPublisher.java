@@ -5,6 +5,7 @@ import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.internal.ChangeFeed;
@@ -12,10 +13,12 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.Feature;
+import io.ashlar.model.internal.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -82,16 +85,46 @@ public final class CatalogPublisher {
    */
   public static void publishNow(Cluster cluster, Versioned<VolumeRecord> volume) {
     if (cluster.volumes().allows(Feature.RECOVERY_CATALOG)) {
-      List<CatalogEntry> entry = batch(List.of(volume));
-      var _ =
-          cluster.toAll(
-              volume.value().membership().members().stream()
-                  .map(Member::node)
-                  .distinct()
-                  .filter(cluster.nodes()::isReachable)
-                  .toList(),
-              node -> cluster.agents().putCatalog(node, entry));
+      var _ = send(cluster, volume);
     }
+  }
+
+  /**
+   * The same, for a change that must not proceed unless a recovery finds it. A recovery hears every
+   * node with an in-sync replica, so one of those is enough.
+   *
+   * @throws RefusedException as UNREACHABLE if none of them has stored it
+   */
+  @Internal
+  public static void requirePublished(Cluster cluster, Versioned<VolumeRecord> volume) {
+    Map<NodeId, Optional<AgentException>> failures = send(cluster, volume);
+    String reason = "no node with an in-sync replica is reachable";
+    for (Member member : volume.value().membership().members()) {
+      if (member.inSync() && failures.containsKey(member.node())) {
+        Optional<AgentException> failure = failures.get(member.node());
+        if (failure.isEmpty()) {
+          return;
+        }
+        reason = "node %s: %s".formatted(member.node(), failure.get().getMessage());
+      }
+    }
+    throw new RefusedException(
+        RefusedException.Kind.UNREACHABLE,
+        "the record of volume %s is in no recovery catalog (%s)",
+        volume.value().spec().name(),
+        reason);
+  }
+
+  private static Map<NodeId, Optional<AgentException>> send(
+      Cluster cluster, Versioned<VolumeRecord> volume) {
+    List<CatalogEntry> entry = batch(List.of(volume));
+    return cluster.toAll(
+        volume.value().membership().members().stream()
+            .map(Member::node)
+            .distinct()
+            .filter(cluster.nodes()::isReachable)
+            .toList(),
+        node -> cluster.agents().putCatalog(node, entry));
   }
 
   private void noteChanges() {

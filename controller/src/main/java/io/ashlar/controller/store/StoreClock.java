@@ -77,6 +77,20 @@ public final class StoreClock implements AutoCloseable {
     change(stored -> stored.era() > era ? stored : stored.restored(now));
   }
 
+  /** Compares the stored age with the highest that this process has seen, without a tick. */
+  @Internal
+  public void verify() {
+    StoreAge known = now; // before the read, which a concurrent tick would otherwise contradict
+    change(stored -> known.compareTo(stored) > 0 ? stored.restored(known) : stored);
+  }
+
+  /** An operator says that the store was restored. Returns the new era. */
+  @Internal
+  public int declareRestore() {
+    change(stored -> stored.restored(now));
+    return now.era();
+  }
+
   /** Whether a node has reported this age or a higher one. */
   public boolean isWitnessed(StoreAge age) {
     return witnessed.get().compareTo(age) >= 0;

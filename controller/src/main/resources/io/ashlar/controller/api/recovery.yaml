@@ -53,6 +53,40 @@ paths:
           description: The id.
           content: {application/json: {schema: {$ref: "#/components/schemas/ClusterId"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /recovery/declare-restore:
+    post:
+      operationId: declareStoreRestore
+      summary: Says that the metadata store was restored from a backup. No volume is attached again before its replicas have been queried.
+      responses:
+        "200":
+          description: The store's new era.
+          content:
+            application/json:
+              schema:
+                title: DeclaredRestore
+                type: object
+                additionalProperties: false
+                required: [era]
+                properties:
+                  era: {type: integer, description: Rises with each restore.}
+        default: {$ref: "#/components/responses/Problem"}
+  /recovery/confirm-time:
+    post:
+      operationId: confirmTime
+      summary: Says that the cluster's clocks are right, after a long power-off or a jump. What has expired by their time is deleted.
+      responses:
+        "200":
+          description: The confirmed time.
+          content:
+            application/json:
+              schema:
+                title: ConfirmedTime
+                type: object
+                additionalProperties: false
+                required: [time]
+                properties:
+                  time: {type: string, format: date-time}
+        default: {$ref: "#/components/responses/Problem"}
   /recovery/manifests:
     get:
       operationId: getRecoveryManifests

@@ -73,7 +73,44 @@ final class WebhookServerTest implements PodAdmission.Claims {
     }
   }
 
+  @Test
+  void aRolloutMayNotStopADaemonWhoseDiskHangs() throws Exception {
+    String rollout = "system:serviceaccount:kube-system:daemon-set-controller";
+    try (WebhookServer server = start("localhost")) {
+      server.guardDaemons("hung"::equals);
+
+      assertThat(deletion(server, rollout, "hung", "Running").at("/status/message").asText())
+          .contains("a disk of node hung hangs");
+      assertThat(deletion(server, rollout, "hung", "Running").get("allowed").asBoolean()).isFalse();
+      assertThat(
+              List.of(
+                  deletion(server, rollout, "healthy", "Running"),
+                  deletion(server, rollout, "hung", "Failed"),
+                  deletion(server, "operator", "hung", "Running")))
+          .allMatch(it -> it.get("allowed").asBoolean());
+    }
+  }
+
+  private JsonNode deletion(WebhookServer server, String user, String node, String phase)
+      throws Exception {
+    String review =
+        """
+        {"request": {"uid": "u", "operation": "DELETE", "userInfo": {"username": "%s"},
+          "oldObject": {"metadata": {"labels": {"app.kubernetes.io/component": "node"}},
+            "spec": {"nodeName": "%s"}, "status": {"phase": "%s"}}}}
+        """
+            .formatted(user, node, phase);
+    return new JsonMapper()
+        .readTree(post(server, "/note-evictions", review).body())
+        .get("response");
+  }
+
   private HttpResponse<String> post(WebhookServer server, String body) throws Exception {
+    return post(server, "/mutate-pods", body);
+  }
+
+  private HttpResponse<String> post(WebhookServer server, String path, String body)
+      throws Exception {
     KeyStore trusted = KeyStore.getInstance("PKCS12");
     trusted.load(null, null);
     trusted.setCertificateEntry("authority", authority.certificate());
@@ -81,7 +118,7 @@ final class WebhookServerTest implements PodAdmission.Claims {
     trust.init(trusted);
     SSLContext tls = SSLContext.getInstance("TLS");
     tls.init(null, trust.getTrustManagers(), null);
-    URI uri = URI.create("https://localhost:" + server.port() + "/mutate-pods?timeout=1s");
+    URI uri = URI.create("https://localhost:" + server.port() + path + "?timeout=1s");
     try (HttpClient client = HttpClient.newBuilder().sslContext(tls).build()) {
       return client.send(
           HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofString(body)).build(),

@@ -177,6 +177,7 @@ final class Administrator {
                 new Schedules(site.backups()).delete(words.getFirst());
               };
           case SCHEDULE_RETRY -> () -> new Schedules(site.backups()).retry(words.getFirst());
+          case CLUSTER_CONFIRM_TIME -> () -> confirmTime(action);
           case CLUSTER_RECOVER ->
               () -> {
                 site.call(() -> client().recover(world.deletedNodes));
@@ -255,6 +256,14 @@ final class Administrator {
         !(reversed && operation.rollsBack() && !operation.status().cancellable()),
         "a rewind that can be reversed is cancelled only by force: %s",
         operation);
+  }
+
+  /** The operator looks at a watch first. */
+  private void confirmTime(Action action) {
+    requireWarning(action);
+    if (world.loop.clockError.isZero()) {
+      var _ = site.services().ports().trustedTime().orElseThrow().confirm();
+    }
   }
 
   private Backups backups() {

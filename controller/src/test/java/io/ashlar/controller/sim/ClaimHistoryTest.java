@@ -413,4 +413,29 @@ final class ClaimHistoryTest {
     assertThat(site.backUp(volumes.getFirst()).good()).isTrue();
     assertThatThrownBy(() -> site.snapshot(volumes.getFirst())).hasMessageContaining("memory");
   }
+
+  @Test
+  void aTargetThatLacksARewindIsReportedUntilItHasIt() {
+    VolumeId volume = claim("db");
+    var _ = site.write(volume);
+    String good = site.snapshot(volume);
+    var _ = site.write(volume);
+    var _ = site.backUp(volume);
+    site.stopPod(volume);
+    original.content.refusesNotes = true;
+    site.call(() -> site.client().rewind(volume, good));
+    assertThat(site.awaitRewind(volume)).isEmpty();
+    settle();
+    assertThat(site.client().findingCodes()).contains("HistoryNotRecorded");
+
+    original.content.refusesNotes = false;
+    repositories.addTarget(ModelSite.TARGET, original, true);
+    settle();
+    assertThat(site.client().findingCodes()).contains("HistoryNotRecorded");
+
+    repositories.addTarget(ModelSite.TARGET, original, false);
+    settle();
+    assertThat(site.client().findingCodes()).doesNotContain("HistoryNotRecorded");
+    assertThat(original.content.notes).hasSize(1);
+  }
 }

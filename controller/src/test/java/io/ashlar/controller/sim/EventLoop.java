@@ -34,6 +34,9 @@ final class EventLoop {
   /** How far the controllers' wall clock is ahead. */
   Duration clockError = Duration.ZERO;
 
+  /** The same for the nodes. */
+  Duration nodeClockError = Duration.ZERO;
+
   /** Sees each task that runs, by name. */
   BiConsumer<String, Runnable> runner = (_, task) -> task.run();
 

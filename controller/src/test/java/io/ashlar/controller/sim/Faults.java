@@ -1,7 +1,9 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.control.v1.Disk;
+import io.ashlar.controller.SimController;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.internal.DiskClass;
 import java.time.Duration;
@@ -148,7 +150,23 @@ final class Faults {
     world.trash.forgetAll();
     world.store.restore(backup);
     world.controllers.startAll();
+    if (world.random.nextInt(3) == 0) {
+      declareRestore();
+    }
     return NOTHING;
+  }
+
+  /** Some operators do not wait for its detection. */
+  private void declareRestore() {
+    world.controllers.elect();
+    try {
+      for (SimController controller : world.controllers.running().stream().limit(1).toList()) {
+        var _ = controller.cluster().clock().declareRestore();
+        timeline.note("declared_restores", "");
+      }
+    } catch (ClusterStore.StoreException away) {
+      timeline.note("declarations_failed", "");
+    }
   }
 
   /** A fault that leaves the nodes alone. */

@@ -185,4 +185,19 @@ final class HoldsTest {
     }
     assertThat(numbers).isSorted().doesNotHaveDuplicates();
   }
+
+  @Test
+  void aGroupIsNotRewoundWhileARecoveryCouldMissAMember() {
+    List<VolumeId> volumes = List.of(claim("db", Map.of()), claim("db-log", Map.of()));
+    List<String> ids = volumes.stream().map(VolumeId::value).toList();
+    site.call(() -> site.services().groupSnapshots().create("g", ids, site.services().deadline()));
+    List<Long> tokens = volumes.stream().map(site::write).toList();
+    volumes.forEach(site::stopPod);
+    site.world.nodes.values().forEach(it -> it.catalogIsFull = true);
+
+    site.call(() -> site.services().rewinds().begin(ids, "g", true));
+    timeline.run(Duration.ofMinutes(11));
+    assertThat(volumes).allMatch(it -> site.awaitRewind(it).contains("in no recovery catalog"));
+    assertThat(volumes.stream().map(it -> site.content(it).token())).isEqualTo(tokens);
+  }
 }

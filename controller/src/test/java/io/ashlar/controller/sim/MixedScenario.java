@@ -279,6 +279,10 @@ final class MixedScenario {
     timeline.run(unattended.plusSeconds(30));
     site.call(() -> site.client().recover(Set.of()));
     site.call(() -> site.client().discardUnrecorded());
+    if (site.get(() -> site.services().cluster().nodes().time().disagreement()).isPresent()) {
+      timeline.note("times_confirmed", "");
+      var _ = site.get(() -> site.services().ports().trustedTime().orElseThrow().confirm());
+    }
     for (VolumeRecord volume : site.world.records()) {
       repair(site, volume.id(), live.contains(volume.id()));
     }

@@ -164,6 +164,10 @@ class ModelAgents implements NodeAgents {
   @Override
   public void putCatalog(NodeId id, List<CatalogEntry> entries) throws AgentException {
     ModelNode node = reach(id);
+    if (node.catalogIsFull) {
+      throw new AgentException(
+          AgentException.Kind.REFUSED, id, "put the catalog", "it is full", null);
+    }
     entries.stream()
         .filter(it -> !node.of(new VolumeId(it.getVolumeId())).isEmpty())
         .forEach(it -> node.catalog.put(it.getVolumeId(), it));

@@ -42,6 +42,7 @@ final class ModelNode {
   final SortedMap<VolumeId, ModelReplica> replicas;
   final SortedMap<VolumeId, ModelCoordinator> coordinators = new TreeMap<>();
   final Map<String, CatalogEntry> catalog = new TreeMap<>();
+  boolean catalogIsFull;
   boolean up;
   boolean overMemoryBudget;
 
@@ -234,7 +235,7 @@ final class ModelNode {
               .addAllPools(reports)
               .setStoreAge(storeAge)
               .setInventoryVersion(version)
-              .setClockMillis(world.loop.epochMillis())
+              .setClockMillis(world.loop.epochMillis() + world.loop.nodeClockError.toMillis())
               .setNetwork(probePeers())
               .addAllDependencies(hungDisks())
               .addAllDependencies(disks.smartWarnings())

@@ -39,8 +39,11 @@ final class ModelTarget {
   /** Each as VOLUME/NOTE. */
   final Set<String> notes = new TreeSet<>();
 
+  boolean refusesNotes;
+
   List<Object> list(ListManifestsRequest request) {
-    notes.addAll(request.getAddNotesList());
+    boolean refused = refusesNotes && request.getAddNotesCount() > 0;
+    notes.addAll(refused ? List.of() : request.getAddNotesList());
     List<Object> refs = new ArrayList<>();
     for (Manifest backup : manifests.values()) {
       String prefix = backup.volume().id() + "/";
@@ -49,6 +52,7 @@ final class ModelTarget {
               .setVolumeId(backup.volume().id())
               .setBackupId(backup.id())
               .setOpen(open.contains(backup.id()))
+              .setNotesRefused(refused)
               .addAllNotes(
                   notes.stream()
                       .filter(it -> it.startsWith(prefix))

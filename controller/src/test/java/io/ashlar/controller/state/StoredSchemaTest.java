@@ -53,6 +53,8 @@ final class StoredSchemaTest {
     String declared = "io.ashlar.controller.internal.declared.";
     describe("operation", Class.forName(declared + "Receipt"), lines);
     describe("operation-horizon", Class.forName(declared + "Receipts$Horizon"), lines);
+    describe(
+        "time", Class.forName("io.ashlar.controller.internal.history.TrustedTime$Saved"), lines);
     describe("revocations", Revocations.class, lines);
     describe("defaults", Class.forName("io.ashlar.controller.StoredDefaults"), lines);
     describe("trust", Class.forName("io.ashlar.controller.StoredTrust"), lines);

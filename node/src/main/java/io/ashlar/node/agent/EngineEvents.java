@@ -35,6 +35,12 @@ public final class EngineEvents implements BiConsumer<VolumeId, String> {
           problems.dataLost(volume, "blocks have no intact replica: " + fields);
       case "out_of_space" ->
           problems.outOfSpace(volume, "writes are refused because a pool is full: " + fields);
+      case "tail_not_compared" -> problems.tailUnverified(volume, fields);
+      case "all_lost_power" -> {
+        if (fields.contains(" of=1 ")) { // of several, the one with the longest log is chosen
+          problems.tailUnverified(volume, fields);
+        }
+      }
       default -> {}
     }
   }
@@ -55,6 +61,7 @@ public final class EngineEvents implements BiConsumer<VolumeId, String> {
           "resync_given_up",
           "source_damaged",
           "source_gone",
+          "tail_not_compared",
           "unclean" ->
           Level.WARN;
       case "coordinator" -> isFenced(fields) ? Level.WARN : Level.INFO;

@@ -33,6 +33,7 @@ public final class VolumeProblems {
   private final Map<VolumeId, Report> dataLost = new ConcurrentSkipListMap<>();
 
   private final Map<VolumeId, Report> stalled = new ConcurrentSkipListMap<>();
+  private final Map<VolumeId, Report> unverifiedTails = new ConcurrentSkipListMap<>();
   private volatile Duration lossRetention = UNRECORDED_LOSS_RETENTION;
 
   public VolumeProblems(Clock clock) {
@@ -51,6 +52,10 @@ public final class VolumeProblems {
     dataLost.put(volume, report(problem(volume, Kind.DATA_LOST, detail), lossRetention));
   }
 
+  void tailUnverified(VolumeId volume, String detail) {
+    unverifiedTails.put(volume, report(problem(volume, Kind.TAIL_UNVERIFIED, detail), RETENTION));
+  }
+
   /** To be repeated every second while it lasts. */
   public void stalled(VolumeId volume, String detail) {
     stalled.put(volume, report(problem(volume, Kind.STALLED, detail), Duration.ofSeconds(3)));
@@ -66,7 +71,12 @@ public final class VolumeProblems {
         new TreeMap<>(deadMounts)
             .entrySet().stream()
                 .map(mount -> problem(mount.getKey(), Kind.DEAD_MOUNT, mount.getValue()));
-    return Stream.of(unexpired(dataLost), mounts, unexpired(outOfSpace), unexpired(stalled))
+    return Stream.of(
+            unexpired(dataLost),
+            mounts,
+            unexpired(outOfSpace),
+            unexpired(stalled),
+            unexpired(unverifiedTails))
         .flatMap(kind -> kind.limit(PER_KIND_MAX))
         .toList();
   }

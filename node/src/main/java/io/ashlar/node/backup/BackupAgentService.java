@@ -110,7 +110,7 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
               request.getCreate() && request.getTarget().getRepositoryKey().isEmpty()
                   ? Repository.openOrCreate(store)
                   : TargetStores.repository(store, request.getTarget());
-          addNotes(store, request.getAddNotesList());
+          boolean notesStored = addNotes(store, request.getAddNotesList());
           Map<String, List<String>> notes = HistoryNotes.list(store);
           Set<String> open = ReadLease.holders(store, Instant.now());
           repository.list(
@@ -120,17 +120,20 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
                           .setVolumeId(volume)
                           .setBackupId(backup)
                           .setOpen(open.contains(backup))
+                          .setNotesRefused(!notesStored)
                           .addAllNotes(Objects.requireNonNullElse(notes.remove(volume), List.of()))
                           .build()));
         });
   }
 
   /** A target that refuses writes must still be listed. The controller offers the notes again. */
-  private static void addNotes(ObjectStore store, List<String> notes) {
+  private static boolean addNotes(ObjectStore store, List<String> notes) {
     try {
       notes.forEach(it -> HistoryNotes.add(store, it));
+      return true;
     } catch (BackupException | IllegalArgumentException failed) {
       LOG.warn("event=history_not_recorded reason=\"{}\"", failed.getMessage());
+      return false;
     }
   }
 

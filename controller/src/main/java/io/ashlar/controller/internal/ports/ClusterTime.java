@@ -22,6 +22,9 @@ public final class ClusterTime implements Platform {
   /** A jump that all clocks share, as on one machine, is accepted after this time. */
   private static final long JUMP_DOUBT_MILLIS = Duration.ofHours(1).toMillis();
 
+  /** A longer jump, or a longer time without a controller, needs an operator's confirmation. */
+  private static final long GAP_MAX_MILLIS = Duration.ofDays(1).toMillis();
+
   private static final long REPORT_EXPIRY_MILLIS = 30_000;
   private static final long TALLY_INTERVAL_MILLIS = 1000;
 
@@ -38,6 +41,9 @@ public final class ClusterTime implements Platform {
   private boolean confirmed;
 
   private OptionalLong jumpedMillis = OptionalLong.empty();
+
+  /** The offset of the last time that was not in doubt, in this process or an earlier one. */
+  private OptionalLong anchorOffset = OptionalLong.empty();
 
   public ClusterTime(Platform local) {
     this.local = local;
@@ -56,6 +62,41 @@ public final class ClusterTime implements Platform {
     if (before == null || !agree(before.offset, next.offset)) {
       talliedMillis = OptionalLong.empty();
     }
+  }
+
+  /**
+   * Continues from a time that a controller has trusted, or an operator has confirmed. A start long
+   * after it counts as a jump, since a power-off and a wrong clock look alike.
+   */
+  public synchronized void resumeFrom(long trustedMillis) {
+    long offset = trustedMillis - monotonic();
+    long ahead = local.epochMillis() - trustedMillis;
+    boolean plausible = ahead >= -TOLERANCE_MILLIS && ahead <= JUMP_DOUBT_MILLIS;
+    anchorOffset = OptionalLong.of(offset);
+    trustedOffset = plausible ? offset + ahead : offset;
+    jumpedMillis = OptionalLong.empty();
+  }
+
+  /** The time for {@link #resumeFrom}. While the clock is in doubt, only running time is added. */
+  public synchronized OptionalLong trustedMillis() {
+    if (disagreement().isEmpty()) {
+      anchorOffset = OptionalLong.of(trustedOffset);
+    }
+    return anchorOffset.isPresent()
+        ? OptionalLong.of(monotonic() + anchorOffset.getAsLong())
+        : OptionalLong.empty();
+  }
+
+  /** Whether the clocks agree on a time that is too far from the last trusted one. */
+  public synchronized boolean needsConfirmation() {
+    return anchorOffset.isPresent()
+        && !isNear(monotonic() + anchorOffset.getAsLong())
+        && disagreementWithNodes().isEmpty();
+  }
+
+  /** Whether this machine's clock could follow that time without a confirmation. */
+  public boolean isNear(long trustedMillis) {
+    return Math.abs(local.epochMillis() - trustedMillis) <= GAP_MAX_MILLIS;
   }
 
   private static boolean agree(long one, long other) {
@@ -97,15 +138,17 @@ public final class ClusterTime implements Platform {
     }
     long[] nodes = nodeOffsets();
     long other = nodes.length == 0 ? trustedOffset : nodes[nodes.length / 2];
+    if (needsConfirmation()) {
+      other = Math.max(other, anchorOffset.getAsLong());
+    }
     return Math.max(
         epochMillis(),
         monotonic() + (jumpedMillis.isPresent() ? Math.max(other, trustedOffset) : other));
   }
 
-  /** Why the time cannot be relied on; empty if it can. */
-  public synchronized Optional<String> disagreement() {
-    long now = monotonic();
-    long own = local.epochMillis() - now;
+  /** Empty unless half of the nodes or more have another time than this machine. */
+  public synchronized Optional<String> disagreementWithNodes() {
+    long own = local.epochMillis() - monotonic();
     long[] nodes = nodeOffsets();
     long[] others = Arrays.stream(nodes).filter(it -> !agree(it, own)).toArray();
     if (others.length > 0 && others.length * 2 >= nodes.length) {
@@ -116,6 +159,22 @@ public final class ClusterTime implements Platform {
           "the controller's clock is %s that of %d of %d nodes"
               .formatted(distance(own - others[others.length / 2]), others.length, nodes.length));
     }
+    return Optional.empty();
+  }
+
+  /** Why the time cannot be relied on; empty if it can. */
+  public synchronized Optional<String> disagreement() {
+    Optional<String> withNodes = disagreementWithNodes();
+    if (withNodes.isPresent()) {
+      return withNodes;
+    }
+    long now = monotonic();
+    long own = local.epochMillis() - now;
+    if (needsConfirmation()) {
+      return Optional.of(
+          "the clock is %s the last trusted time, so it is wrong or the cluster was off"
+              .formatted(distance(own - anchorOffset.getAsLong())));
+    }
     if (agree(own, trustedOffset) || now - jumpedMillis.orElse(now) >= JUMP_DOUBT_MILLIS) {
       trustedOffset = own;
       jumpedMillis = OptionalLong.empty();
@@ -123,7 +182,7 @@ public final class ClusterTime implements Platform {
     }
     jumpedMillis = OptionalLong.of(jumpedMillis.orElse(now));
     return Optional.of(
-        "the clock has jumped %s its earlier time within the last hour"
+        "the clock has jumped %s its earlier time within the last hour, or the cluster was off"
             .formatted(distance(own - trustedOffset)));
   }
 

@@ -149,6 +149,7 @@ public final class TargetSync {
       return keyed
           .target()
           .withOpen(listing.open)
+          .withRefusedNotes(listing.notesRefused && catalog.targets.allows(Feature.REFUSED_NOTES))
           .listed(listing.warning.isEmpty() ? keyed.warning() : listing.warning);
     } catch (RefusedException | IllegalArgumentException failed) {
       turns.merge(name, 1, Integer::sum);
@@ -156,7 +157,7 @@ public final class TargetSync {
     }
   }
 
-  private record Listing(List<String> open, String warning) {}
+  private record Listing(List<String> open, String warning, boolean notesRefused) {}
 
   private Listing sync(
       String name, TargetRecord target, String node, ListManifestsRequest request) {
@@ -234,7 +235,8 @@ public final class TargetSync {
               Collectors.groupingBy(ManifestRef::getVolumeId, TreeMap::new, Collectors.toList()))
           .forEach((volume, refs) -> recordListing(name, volume, refs));
     }
-    return new Listing(open, unreadable.message());
+    return new Listing(
+        open, unreadable.message(), listed.stream().anyMatch(ManifestRef::getNotesRefused));
   }
 
   /** Adds the target to a volume's listed backups, and the volume's notes to the newest of them. */

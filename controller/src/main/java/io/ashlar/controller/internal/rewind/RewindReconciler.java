@@ -176,7 +176,7 @@ public final class RewindReconciler {
     if (members.size() > 1) {
       new Rollbacks(cluster).requireSpace(targets, LISTING_TIME);
       // After a store restore, the catalogs tell the other members to follow the first.
-      members.forEach(it -> CatalogPublisher.publishNow(cluster, it));
+      members.forEach(it -> CatalogPublisher.requirePublished(cluster, it));
     }
     return rollBack(members.getFirst(), false);
   }

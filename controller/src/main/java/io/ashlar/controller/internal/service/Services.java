@@ -4,6 +4,7 @@ import io.ashlar.controller.internal.attachment.AttachmentService;
 import io.ashlar.controller.internal.attachment.SharedAttachments;
 import io.ashlar.controller.internal.branch.BranchService;
 import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.internal.history.TrustedTime;
 import io.ashlar.controller.internal.node.NodeOperations;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Deadline;
@@ -49,7 +50,8 @@ public record Services(
       ClaimSource claims,
       WrappingKeys keys,
       TrashPolicy trash,
-      Histories.Backups backups) {
+      Histories.Backups backups,
+      Optional<TrustedTime> trustedTime) {
     /** With no trash, no backups and no orchestrator. */
     public Ports(
         Cluster cluster,
@@ -57,7 +59,15 @@ public record Services(
         VolumeWatch watch,
         ClaimSource claims,
         WrappingKeys keys) {
-      this(cluster, attention, watch, claims, keys, TrashPolicy.OFF, Histories.Backups.NONE);
+      this(
+          cluster,
+          attention,
+          watch,
+          claims,
+          keys,
+          TrashPolicy.OFF,
+          Histories.Backups.NONE,
+          Optional.empty());
     }
   }
 

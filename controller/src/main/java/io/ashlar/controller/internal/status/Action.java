@@ -14,6 +14,7 @@ public record Action(Verb verb, List<String> arguments, String warning) {
     BACKUP_DELETE,
     BACKUP_PROMOTE,
     BACKUP_VERIFY,
+    CLUSTER_CONFIRM_TIME,
     CLUSTER_RECOVER,
     CLUSTER_SET_ID,
     DISK_ADD,

@@ -144,7 +144,8 @@ public enum FindingCode {
   DISK_STALLED(
       "A data disk has not completed a request for 15 seconds.",
       "Check the device, its cable or network, and the kernel log. Its pool's replicas are rebuilt"
-          + " elsewhere after the grace period.",
+          + " elsewhere after the grace period. Do not restart the daemon meanwhile: it cannot"
+          + " exit.",
       "troubleshooting.md#something-is-slow-or-stuck"),
   DISK_UNUSED(
       "A configured device is not blank, or cannot be opened.",
@@ -172,8 +173,9 @@ public enum FindingCode {
       "Set the chart value `node.kubeletDir` to the kubelet's root directory.",
       ""),
   EXPIRY_PAUSED(
-      "Nothing expires, because clocks disagree or the disks hold volumes without a record.",
-      "Correct the clocks, or recover or discard those volumes.",
+      "Nothing expires, because the time is in doubt or the disks hold volumes without a record.",
+      "Correct the clocks, or recover or discard those volumes. After a power-off of over a day,"
+          + " run `ashlar cluster confirm-time`.",
       "history.md#when-expiry-pauses"),
   FEATURE_LEVEL_HELD(
       "An upgrade is not final, so newer features are refused.",
@@ -195,6 +197,10 @@ public enum FindingCode {
       "A node's kernel or settings rule out the preferred block device front-end.",
       "Use Linux 5.10 or newer with the `nbd` module, and the front-end `auto`.",
       ""),
+  HISTORY_NOT_RECORDED(
+      "A target has not recorded a rewind or a promotion, so other clusters do not know of it.",
+      "Make the target reachable and writable.",
+      "history.md#rewinds-in-a-target"),
   HOST_SPACE_LOW(
       "A pool file shares the file system of the kubelet or the root, and less than 15% of that is"
           + " free. The kubelet then evicts pods.",

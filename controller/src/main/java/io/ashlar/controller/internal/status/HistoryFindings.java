@@ -6,6 +6,8 @@ import io.ashlar.controller.internal.history.Branch;
 import io.ashlar.controller.internal.history.DeletionGate;
 import io.ashlar.controller.internal.history.Forks;
 import io.ashlar.controller.internal.history.Rival;
+import io.ashlar.controller.internal.location.PendingNotes;
+import io.ashlar.controller.internal.location.UnrecordedHistory;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.VolumeRecord;
@@ -36,17 +38,51 @@ record HistoryFindings(
     schedules.forEach(it -> reduced(it).ifPresent(all::add));
     DeletionGate.pauseReason(cluster)
         .filter(_ -> !schedules.isEmpty() || volumes.stream().anyMatch(VolumeRecord::trashed))
-        .ifPresent(
-            it ->
-                all.add(
-                    new Finding(
-                        Finding.Severity.WARNING,
-                        FindingCode.EXPIRY_PAUSED,
-                        "Snapshots, backups and the trash do not expire: %s.".formatted(it),
-                        "Correct the clocks, or recover or discard the volumes without a record."
-                            + " Expiry then resumes.",
-                        "")));
+        .ifPresent(it -> all.add(expiryPaused(it)));
+    if (context.catalog().isLoaded()) {
+      new UnrecordedHistory(
+              new PendingNotes(cluster.volumes(), context.catalog()::ofVolume),
+              context.catalog().targets)
+          .lacks()
+          .forEach(it -> all.add(notRecorded(it)));
+    }
     return all;
+  }
+
+  private Finding expiryPaused(String reason) {
+    String message = "Snapshots, backups and the trash do not expire: %s.".formatted(reason);
+    if (cluster.nodes().time().needsConfirmation()) {
+      return new Finding(
+          Finding.Severity.WARNING,
+          FindingCode.EXPIRY_PAUSED,
+          message,
+          "The cluster's time is %s. If that is wrong, correct the clocks. Otherwise confirm it."
+              .formatted(Instant.ofEpochSecond(cluster.platform().epochMillis() / 1000)),
+          Action.Verb.CLUSTER_CONFIRM_TIME
+              .with()
+              .warning("Everything that has expired by that time is deleted."));
+    }
+    return new Finding(
+        Finding.Severity.WARNING,
+        FindingCode.EXPIRY_PAUSED,
+        message,
+        "Correct the clocks, or recover or discard the volumes without a record. Expiry then"
+            + " resumes; after a jump of all clocks, within an hour.",
+        "");
+  }
+
+  /** A read-only target was the operator's choice, as for a rehearsal. */
+  private static Finding notRecorded(UnrecordedHistory.Lack lack) {
+    return new Finding(
+        lack.readOnly() ? Finding.Severity.INFO : Finding.Severity.WARNING,
+        FindingCode.HISTORY_NOT_RECORDED,
+        ("Rewinds and promotions that target %s has not recorded: %d. Another cluster may restore"
+                + " discarded data from it, or not report a split brain.")
+            .formatted(lack.target(), lack.notes()),
+        lack.readOnly()
+            ? "Unless this is a rehearsal, set the target again without --read-only."
+            : "Make the target reachable and writable. Its next listing records them.",
+        "ashlar target get " + lack.target());
   }
 
   /** These name only the given volumes, so a tenant may see them. */

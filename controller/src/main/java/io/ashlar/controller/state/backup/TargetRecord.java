@@ -15,6 +15,8 @@ import java.util.Optional;
  * @param initialized the location at which the repository was seen; it is never created there again
  * @param key a wrapped copy of the key of the encrypted repository at that location
  * @param open the ids of the backups that a reader holds
+ * @param refusesNotes whether the last listing failed to record a rewind or a promotion; false is
+ *     stored as empty
  */
 public record TargetRecord(
     @StoredAs("spec") TargetSpec spec,
@@ -23,7 +25,8 @@ public record TargetRecord(
     @StoredAs("available") Boolean available,
     @StoredAs(value = "message", since = 2) String message,
     @StoredAs(value = "key", since = 4) Optional<WrappedKey> key,
-    @StoredAs(value = "open", since = 4) List<String> open) {
+    @StoredAs(value = "open", since = 4) List<String> open,
+    @StoredAs(value = "refusesNotes", since = 6) Optional<Boolean> refusesNotes) {
   public TargetRecord {
     observed = requireNonNullElse(observed, "");
     initialized = requireNonNullElse(initialized, "");
@@ -31,6 +34,18 @@ public record TargetRecord(
     available = requireNonNullElse(available, false);
     key = requireNonNullElse(key, Optional.empty());
     open = requireNonNullElse(open, List.<String>of()).stream().distinct().sorted().toList();
+    refusesNotes = requireNonNullElse(refusesNotes, Optional.<Boolean>empty()).filter(it -> it);
+  }
+
+  public TargetRecord(
+      TargetSpec spec,
+      String observed,
+      String initialized,
+      Boolean available,
+      String message,
+      Optional<WrappedKey> key,
+      List<String> open) {
+    this(spec, observed, initialized, available, message, key, open, Optional.empty());
   }
 
   public TargetRecord(
@@ -47,7 +62,7 @@ public record TargetRecord(
   }
 
   public TargetRecord toBeListed(TargetSpec next) {
-    return new TargetRecord(next, "", initialized, available, message, key, open);
+    return new TargetRecord(next, "", initialized, available, message, key, open, refusesNotes);
   }
 
   public TargetRecord listed(String warning) {
@@ -58,11 +73,13 @@ public record TargetRecord(
         true,
         warning,
         key.filter(_ -> spec.encrypts()),
-        open);
+        open,
+        refusesNotes);
   }
 
   public TargetRecord failed(String why) {
-    return new TargetRecord(spec, spec.fingerprint(), initialized, false, why, key, open);
+    return new TargetRecord(
+        spec, spec.fingerprint(), initialized, false, why, key, open, refusesNotes);
   }
 
   /**
@@ -86,10 +103,16 @@ public record TargetRecord(
 
   public TargetRecord withKey(WrappedKey next) {
     return new TargetRecord(
-        spec, observed, spec.location(), available, message, Optional.of(next), open);
+        spec, observed, spec.location(), available, message, Optional.of(next), open, refusesNotes);
   }
 
   public TargetRecord withOpen(List<String> next) {
-    return new TargetRecord(spec, observed, initialized, available, message, key, next);
+    return new TargetRecord(
+        spec, observed, initialized, available, message, key, next, refusesNotes);
+  }
+
+  public TargetRecord withRefusedNotes(boolean refused) {
+    return new TargetRecord(
+        spec, observed, initialized, available, message, key, open, Optional.of(refused));
   }
 }

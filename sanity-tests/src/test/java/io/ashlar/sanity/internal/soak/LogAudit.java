@@ -121,6 +121,12 @@ public record LogAudit(FaultTimeline faults) {
       case "VolumeReplicaMissing" ->
           struck.containsValue(Effect.DISK_FAILURE)
               || (line.contains("its source's replica") && struck.containsValue(Effect.POWER_LOSS));
+      // The node reports it for 75 seconds, once the volume is opened again.
+      case "LogTailUnverified" ->
+          faults.since(Instant.MIN).stream()
+              .anyMatch(
+                  it ->
+                      it.containsValue(Effect.POWER_LOSS) || it.containsValue(Effect.DISK_FAILURE));
       case "LinkSlow" -> !struck.isEmpty() || faults.wasOverloaded(time);
       case "DiskSlow" -> struck.containsValue(Effect.STOP) || faults.wasOverloaded(time);
       case "DiskStalled", "StateDirectoryUnhealthy", "BackupTargetUnhealthy" ->

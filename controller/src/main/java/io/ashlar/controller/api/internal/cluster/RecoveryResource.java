@@ -12,6 +12,7 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -42,6 +43,16 @@ public record RecoveryResource(ApiServices context) implements Resource {
             "/recovery/cluster-id",
             "the cluster's id was not changed",
             this::setClusterId),
+        new Resource.Route(
+            HandlerType.POST,
+            "/recovery/declare-restore",
+            "the restore was not declared",
+            this::declareRestore),
+        new Resource.Route(
+            HandlerType.POST,
+            "/recovery/confirm-time",
+            "the time was not confirmed",
+            this::confirmTime),
         new Resource.Route(
             HandlerType.GET,
             "/recovery/manifests",
@@ -101,6 +112,22 @@ public record RecoveryResource(ApiServices context) implements Resource {
     }
     context.clusterIds().get().set(Objects.toString(wanted.id(), ""));
     Json.respond(exchange, 200, Json.TYPE, wanted);
+  }
+
+  private record DeclaredRestore(int era) {}
+
+  private void declareRestore(Context exchange) {
+    Requests.requireOnly(exchange, Set.of());
+    Json.respond(
+        exchange, 200, Json.TYPE, new DeclaredRestore(context.cluster().clock().declareRestore()));
+  }
+
+  private record ConfirmedTime(String time) {}
+
+  private void confirmTime(Context exchange) {
+    Requests.requireOnly(exchange, Set.of());
+    Instant time = context.services().ports().trustedTime().orElseThrow().confirm();
+    Json.respond(exchange, 200, Json.TYPE, new ConfirmedTime(time.toString()));
   }
 
   private void manifests(Context exchange) {

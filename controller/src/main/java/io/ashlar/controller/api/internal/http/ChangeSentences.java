@@ -36,6 +36,8 @@ final class ChangeSentences {
           entry(
               "DELETE /volumes/{volume}/attachments/{node}",
               "The volume was detached from node {node}[ with force={force}]"),
+          entry("POST /recovery/declare-restore", "Declared a restore of the metadata store"),
+          entry("POST /recovery/confirm-time", "Confirmed the cluster's time"),
           entry("POST /branches", "Branched the claim into another namespace"),
           entry("POST /rewinds", "Started a rewind to snapshot {to}"),
           entry("POST /replacements", "Started a restore that replaces the volume"),

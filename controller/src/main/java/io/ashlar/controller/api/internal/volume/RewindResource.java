@@ -7,6 +7,9 @@ import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.internal.location.PendingNotes;
+import io.ashlar.controller.internal.location.UnrecordedHistory;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.rewind.RewindService;
@@ -29,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Rewinds of a volume, in place or into a new one. rewind.yaml says what the fields mean. */
 public record RewindResource(ApiServices context) implements Resource {
@@ -154,7 +158,8 @@ public record RewindResource(ApiServices context) implements Resource {
             Instant.ofEpochMilli(target.snapshot().createdMillis()).toString(),
             plans.stream().flatMap(it -> it.workloads().stream()).distinct().toList(),
             union(plans, RewindService.Plan::obstacles),
-            union(plans, RewindService.Plan::notes),
+            Stream.concat(union(plans, RewindService.Plan::notes).stream(), targetNotes(ids))
+                .toList(),
             union(plans, RewindService.Plan::pods),
             ids.stream()
                 .distinct()
@@ -164,6 +169,24 @@ public record RewindResource(ApiServices context) implements Resource {
                             it,
                             context.cluster().cachedVolume(it).map(lookup::displayName).orElse(it)))
                 .toList()));
+  }
+
+  private Stream<String> targetNotes(List<String> volumes) {
+    if (context.backups().isEmpty() || !context.backups().get().catalog().isLoaded()) {
+      return Stream.empty();
+    }
+    Catalog catalog = context.backups().get().catalog();
+    UnrecordedHistory history =
+        new UnrecordedHistory(
+            new PendingNotes(context.cluster().volumes(), catalog::ofVolume), catalog.targets);
+    return volumes.stream()
+        .flatMap(it -> history.targetsMissingRewindOf(it).stream())
+        .distinct()
+        .map(
+            it ->
+                ("target %s is read-only or unavailable; until it has recorded the rewind, another"
+                        + " cluster may restore the discarded data from it")
+                    .formatted(it));
   }
 
   private static List<String> union(

@@ -20,6 +20,8 @@ import picocli.CommandLine.Parameters;
       ClusterRecoveryKit.class,
       ClusterDiscard.class,
       ClusterCommands.SetId.class,
+      ClusterDeclareRestore.class,
+      ClusterConfirmTime.class,
       ClusterRotateCa.class
     })
 public final class ClusterCommands {

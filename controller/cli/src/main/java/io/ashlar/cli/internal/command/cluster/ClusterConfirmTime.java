@@ -1,0 +1,34 @@
+package io.ashlar.cli.internal.command.cluster;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.command.Confirmation;
+import io.ashlar.cli.internal.command.Verb;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code ashlar cluster confirm-time}. */
+@Command(
+    name = "confirm-time",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Says that the cluster's clocks are right, so that expiry resumes.",
+      "Nothing expires after a power-off or a jump of all clocks of over a day, because Ashlar"
+          + " cannot tell the two apart. 'ashlar status' shows the cluster's time: check it first.",
+      "Example: ashlar cluster confirm-time --yes"
+    })
+final class ClusterConfirmTime extends Verb {
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Override
+  protected void run(Api api) throws Failure, InterruptedException {
+    if (!yes) {
+      Confirmation.ask(
+          "Delete the snapshots, backups and trash that have expired by the cluster's clocks?",
+          "the time was not confirmed");
+    }
+    out().println("Confirmed the time " + api.call(Operations.confirmTime()).time() + ".");
+  }
+}

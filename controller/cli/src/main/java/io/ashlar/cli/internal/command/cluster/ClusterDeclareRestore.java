@@ -1,0 +1,36 @@
+package io.ashlar.cli.internal.command.cluster;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.command.Confirmation;
+import io.ashlar.cli.internal.command.Verb;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code ashlar cluster declare-restore}. */
+@Command(
+    name = "declare-restore",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Says that the metadata store was restored from a backup.",
+      "Ashlar detects a restore only if a reachable node contradicts the store. After this command,"
+          + " no volume is attached again until all of its in-sync replicas have responded."
+          + " Attached volumes keep serving.",
+      "Example: ashlar cluster declare-restore --yes"
+    })
+final class ClusterDeclareRestore extends Verb {
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Override
+  protected void run(Api api) throws Failure, InterruptedException {
+    if (!yes) {
+      Confirmation.ask(
+          "Volumes with a replica on a node that is down will wait for it. Declare a restore?",
+          "no restore was declared");
+    }
+    var _ = api.call(Operations.declareStoreRestore());
+    out().println("The restore is declared. 'ashlar status' lists the volumes that still wait.");
+  }
+}
