@@ -280,4 +280,47 @@ final class MirrorRefusalsTest {
 
     west.await("a report", it -> it.stuck() && it.message().contains("no progress"));
   }
+
+  @Test
+  void aDemotionIsNotCancelledWhileTheFirstBackupOfItsSuccessorRuns() {
+    east.create(MirrorSpec.PRIMARY);
+    var _ = writeAndMirror();
+    second.world.slow.add(World.Work.JOBS);
+    var _ = promote(MirrorSpec.LATEST, false);
+    east.stopApplication();
+    east.request(it -> it.demote(NAME, true));
+    east.awaitPhase(Phase.DEMOTED);
+
+    east.request(it -> it.promote(NAME, MirrorSpec.SWITCHOVER, false));
+    east.await("a wait", it -> it.stuck() && it.message().contains("a switchover waits"));
+    east.request(it -> it.promote(NAME, MirrorSpec.LATEST, false));
+    east.await("a refusal", it -> it.stuck() && it.message().contains("--resync"));
+    assertThat(east.writable()).isEmpty();
+  }
+
+  @Test
+  void aCorruptManifestNeedsNow() {
+    Map<String, Long> older = writeAndMirror();
+    var _ = east.write();
+    second.world.controllers.killAll();
+    target.unreadable.add(backUpGroup().getFirst());
+    second.world.controllers.startAll();
+
+    assertRefused(MirrorSpec.LATEST, "may have newer data");
+    assertThat(promote(MirrorSpec.NOW, false)).isEqualTo(older);
+  }
+
+  @Test
+  void aClaimThatNoScheduleSelectsIsReportedInBothClusters() {
+    east.create(MirrorSpec.PRIMARY);
+    first.workloads.unlabelled.add("cache");
+    var _ = east.addClaim("cache");
+    east.schedule(true, false);
+    west.awaitFreshData(east);
+
+    east.await("a report", it -> it.stuck() && it.message().contains("no schedule backs cache"));
+    west.await("a report", it -> it.stuck() && it.message().contains("lack cache"));
+    assertRefused(MirrorSpec.LATEST, "lack cache");
+    assertThat(promote(MirrorSpec.LATEST, true)).containsOnlyKeys("db", "db-log");
+  }
 }
