@@ -93,6 +93,20 @@ export function AcknowledgeLoss({ volume }: { volume: Volume }) {
   );
 }
 
+export function KeepReplica({ volume, node, warning }: { volume: Volume; node: string; warning: string }) {
+  const name = displayName(volume);
+  const run = async () => {
+    await change("POST", path`/volumes/${volume.id}/verify`, { keep: node } satisfies Schemas["VolumeVerification"]);
+    return `Repairing ${name} from its replica on ${node}`;
+  };
+  return (
+    <ActionDialog title={`Keep the replica of ${name} on ${node}`} verb="Keep" destructive confirmation={name} run={run}>
+      <p>The other replicas and their snapshots are overwritten where they differ. The volume must be detached.</p>
+      <p>{warning}</p>
+    </ActionDialog>
+  );
+}
+
 export function RepeatRollback({ volume, snapshot }: { volume: Volume; snapshot: string }) {
   const name = displayName(volume);
   const run = async () => {

@@ -7,7 +7,15 @@ import { BackUp, DeleteBackup, VerifyBackup } from "./backups";
 import { AddDisk, DrainDisk, RemoveDisk } from "./disks";
 import { AcknowledgeDisks, AdoptDisks, ChangeScheduling, RemoveNode, SetClusterId } from "./nodes";
 import { CancelOperation } from "./operations";
-import { AcknowledgeLoss, ForceDetach, ForcePromotion, RecoverRecords, RepeatRollback, Salvage } from "./recovery";
+import {
+  AcknowledgeLoss,
+  ForceDetach,
+  ForcePromotion,
+  KeepReplica,
+  RecoverRecords,
+  RepeatRollback,
+  Salvage,
+} from "./recovery";
 import { DeleteSchedule, RetrySchedule } from "./schedules";
 import { PurgeTrashed } from "./trash";
 import { DeleteVolume } from "./volumes";
@@ -99,6 +107,11 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
       return ["Salvage", async () => <Salvage volume={await volume()} suggested={second} />];
     case "volume rollback":
       return ["Roll back", async () => <RepeatRollback volume={await volume()} snapshot={second} />];
+    case "volume verify":
+      return [
+        `Keep ${option("--keep")}`,
+        async () => <KeepReplica volume={await volume()} node={option("--keep")} warning={warning} />,
+      ];
     default:
       return undefined;
   }

@@ -6,6 +6,7 @@ import type { Condition } from "./tone";
 /** Most urgent first. */
 const STATES: Record<Volume["state"], Condition> = {
   DataLost: { label: "Data lost", tone: "critical" },
+  ReplicasDiffer: { label: "Replicas differ", tone: "critical" },
   Blocked: { label: "Blocked", tone: "critical" },
   OutOfSpace: { label: "Out of space", tone: "critical" },
   Stalled: { label: "Stalled", tone: "critical" },

@@ -61,6 +61,15 @@ groups:
             A replica of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             has corrupt blocks that no other replica has repaired.
           runbook_url: docs/reference/findings.md#corruptblocks
+      - alert: AshlarVolumeReplicasDiffer
+        expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="ReplicasDiffer"})
+        labels: {severity: critical}
+        annotations:
+          summary: The replicas of a volume differ
+          description: >-
+            The replicas of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            hold different data.
+          runbook_url: docs/reference/findings.md#replicasdiffer
       - alert: AshlarVolumeUnverified
         expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="Unverified"})
         for: 5m

@@ -69,6 +69,7 @@ tests:
       - {series: 'ashlar_volume_problem{volume="w", problem="DeadMount"}', values: '1x6'}
       - {series: 'ashlar_volume_problem{volume="w", problem="CorruptBlocks"}', values: '1x6'}
       - {series: 'ashlar_volume_problem{volume="w", problem="Unverified"}', values: '1x6'}
+      - {series: 'ashlar_volume_problem{volume="w", problem="ReplicasDiffer"}', values: '1x6'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 6m
@@ -81,6 +82,7 @@ tests:
           - {labels: '{alertname="AshlarVolumeDeadMount"}', value: 1}
           - {labels: '{alertname="AshlarVolumeCorrupt"}', value: 1}
           - {labels: '{alertname="AshlarVolumeUnverified"}', value: 1}
+          - {labels: '{alertname="AshlarVolumeReplicasDiffer"}', value: 1}
 
   - name: a pool fills up
     interval: 1m

@@ -7,6 +7,7 @@ import io.ashlar.controller.health.HealthMonitor;
 import io.ashlar.controller.health.PoolWarnings;
 import io.ashlar.controller.health.RolloutGate;
 import io.ashlar.controller.internal.branch.BranchExpiry;
+import io.ashlar.controller.internal.comparison.ComparisonScheduler;
 import io.ashlar.controller.internal.disks.ClaimAssigner;
 import io.ashlar.controller.internal.disks.ClaimReleaser;
 import io.ashlar.controller.internal.drain.Drains;
@@ -126,6 +127,9 @@ final class PeriodicTasks {
     LossRecorder losses = new LossRecorder(cluster, clock);
     term.onClose(losses::close);
     term.every(TICK, "data-loss", losses::step);
+    ComparisonScheduler comparisons = new ComparisonScheduler(cluster, events);
+    term.onClose(comparisons::close);
+    term.every(TICK, "comparisons", comparisons::step);
     term.every(
         TICK.multipliedBy(5), "rebalance", new Rebalancer(cluster, events, clock, rebalance)::step);
     term.every(

@@ -31,6 +31,7 @@ final class ArchitectureTest {
     "..controller.internal.parameter",
     "..controller.internal.rewind",
     "..controller.internal.branch",
+    "..controller.internal.comparison",
     "..controller.internal.restore",
     "..controller.internal.schedule",
     "..controller.internal.standby",
@@ -86,7 +87,7 @@ final class ArchitectureTest {
         List.of(
             "csi|api|kubernetes|admission|internal.declared",
             "backup|internal.(volume|snapshot|attachment|status|operation|request|node|diagnosis"
-                + "|parameter|rewind|branch|restore|schedule|standby|mirror|repository)",
+                + "|parameter|rewind|branch|restore|schedule|standby|mirror|repository|comparison)",
             "reconcile|failover|recovery|share|health|internal.(observe|expand)",
             "placement|internal.(health|history|location|clone|space|tenancy)",
             "nodes|orchestrator|store|internal.(ports|resource)",

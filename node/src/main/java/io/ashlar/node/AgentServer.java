@@ -11,6 +11,7 @@ import io.ashlar.node.backup.DataMover;
 import io.ashlar.node.csi.StatusMapper;
 import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.node.internal.rpc.AgentService;
+import io.ashlar.node.internal.rpc.ComparisonService;
 import io.ashlar.node.internal.rpc.StatsService;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.internal.LocalReplicas;
@@ -95,6 +96,7 @@ final class AgentServer implements AutoCloseable {
             .addService(catalog)
             .addService(stats)
             .addService(powerLoss)
+            .addService(new ComparisonService(coordinators))
             .intercept(new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .addService(mounts.local.pageCacheService())
             .addService(mounts.local.fileSystemStatsService())

@@ -10,8 +10,10 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.ComparisonProgress;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachRules;
+import io.ashlar.protocol.comparison.internal.ReplicaComparison;
 import io.ashlar.protocol.internal.Demand;
 import io.ashlar.protocol.internal.LinkTiming;
 import io.ashlar.protocol.internal.PowerLossWait;
@@ -95,6 +97,7 @@ public final class CoordinatorMachine {
   private final RequestDispatcher requests;
   private final BlockStatusPath mapped;
   private final SnapshotPath snapshots;
+  private final ReplicaComparison comparison;
   private final CoordinatorCounters counters = new CoordinatorCounters();
 
   private boolean advancing;
@@ -130,6 +133,7 @@ public final class CoordinatorMachine {
     requests.connect(writes, reads, flushes);
 
     this.snapshots = new SnapshotPath(context, writes, flushes);
+    this.comparison = new ReplicaComparison(context, writes, snapshots);
     this.resyncs = new ResyncScheduler(context, writes, snapshots, throttle, timing, counters);
     this.prepareResync = resyncs::prepareForSnapshot;
     context.sets().connect(resyncs);
@@ -186,6 +190,7 @@ public final class CoordinatorMachine {
         && requests.idle()
         && !closeRequested
         && rollback.isEmpty()
+        && !comparison.isRunning()
         && !record.busy()
         && !record.uncertain()
         && !membersMissing()
@@ -256,6 +261,14 @@ public final class CoordinatorMachine {
     boolean held = context.policy().release(token);
     advance();
     return held;
+  }
+
+  /** Starts or resumes a comparison of replicas, and returns how far it has come. */
+  public ComparisonProgress compare(ComparisonProgress from, long time) {
+    status.setNow(time);
+    ComparisonProgress reached = comparison.resume(from);
+    advance();
+    return reached;
   }
 
   private void streamStarting(MemberLink member) {
@@ -521,6 +534,7 @@ public final class CoordinatorMachine {
     writes.pump();
     reads.pump();
     flushes.pump();
+    comparison.pump(!requests.idle());
   }
 
   private boolean membersMissing() {

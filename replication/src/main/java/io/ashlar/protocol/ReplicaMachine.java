@@ -240,6 +240,7 @@ public final class ReplicaMachine {
       case Sweep.ListChanges list -> source.listChanges(session, list);
       case Sweep.Describe describe -> source.describe(session, describe);
       case Sweep.Locate locate -> source.locate(session, locate);
+      case Sweep.Compare compare -> source.compare(session, compare);
     }
   }
 

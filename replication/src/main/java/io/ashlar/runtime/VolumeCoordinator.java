@@ -15,6 +15,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.ComparisonProgress;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.CoordinatorState;
@@ -140,6 +141,11 @@ public final class VolumeCoordinator implements BlockDevice {
   /** {@link CoordinatorMachine#releaseAnswers}. */
   public boolean releaseAnswers(long token) {
     return machine.releaseAnswers(token, now());
+  }
+
+  /** {@link CoordinatorMachine#compare}. */
+  public ComparisonProgress compare(ComparisonProgress from) {
+    return machine.compare(from, now());
   }
 
   /** {@link CoordinatorMachine#stopWaiting}. */

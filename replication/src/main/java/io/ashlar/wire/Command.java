@@ -49,7 +49,9 @@ public enum Command {
   DESCRIBE(43),
   DESCRIBED(44),
   LOCATE(45),
-  LOCATED(46);
+  LOCATED(46),
+  COMPARE(47),
+  COMPARED(48);
 
   private static final Command[] BY_CODE = new Command[values().length + 1];
 

@@ -340,7 +340,9 @@ public final class MessageCodec {
           DESCRIBE,
           DESCRIBED,
           LOCATE,
-          LOCATED ->
+          LOCATED,
+          COMPARE,
+          COMPARED ->
           SweepCodec.read(header, in);
       case FORWARD_PING -> new Forwarded.Ping(request);
       case FORWARD_ENDED -> new Forwarded.Ended(request, in.text());

@@ -14,10 +14,13 @@ import io.ashlar.wire.internal.Sweep;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The bodies of {@link Sweep} messages; see docs/internals/protocol.md. */
 final class SweepCodec {
   private static final int RANGE_BYTES = 25;
+  private static final int DIGEST_BYTES = 16;
   private static final int LAYER_BYTES_MIN = 12;
 
   /** Several times the snapshots of a volume, since deleted ones remain until they are merged. */
@@ -81,6 +84,15 @@ final class SweepCodec {
             .forEach(to::i64);
         yield Command.LOCATED;
       }
+      case Sweep.Compare m -> {
+        to.i64(m.fromExtent()).i32(m.extents()).snapshots(m.snapshots());
+        yield Command.COMPARE;
+      }
+      case Sweep.Compared m -> {
+        to.i64(m.end()).i32(m.digests().size());
+        m.digests().forEach((group, digest) -> to.i64(group).i64(digest));
+        yield Command.COMPARED;
+      }
     };
   }
 
@@ -128,8 +140,30 @@ final class SweepCodec {
           new Sweep.Described(request, in.i64(), in.i32(), new ExtentLayers(in.i64(), layers(in)));
       case LOCATE -> new Sweep.Locate(request, epoch, extentAddress(in), in.i64());
       case LOCATED -> new Sweep.Located(request, natural(in), positions(in));
+      case COMPARE -> new Sweep.Compare(request, epoch, extent(in), window(in), in.snapshots());
+      case COMPARED -> compared(request, in);
       default -> throw new FrameException(header.command() + " is not part of a sweep");
     };
+  }
+
+  private static int window(BodyReader in) throws FrameException {
+    int extents = in.i32();
+    require(
+        extents > 0
+            && extents <= Sweep.Compare.EXTENTS_MAX
+            && extents % Sweep.Compared.GROUP_EXTENTS == 0,
+        "a window of %s extents",
+        extents);
+    return extents;
+  }
+
+  private static Sweep.Compared compared(long request, BodyReader in) throws FrameException {
+    long end = between(in, 1, ChangedExtents.END);
+    SortedMap<Long, Long> digests = new TreeMap<>();
+    for (int left = in.count(DIGEST_BYTES); left > 0; left--) {
+      digests.put(between(in, digests.isEmpty() ? 0 : digests.lastKey() + 1, end - 1), in.i64());
+    }
+    return new Sweep.Compared(request, end, digests);
   }
 
   private static long extent(BodyReader in) throws FrameException {

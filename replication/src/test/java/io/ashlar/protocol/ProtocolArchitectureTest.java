@@ -31,6 +31,8 @@ final class ProtocolArchitectureTest {
           .definedBy("io.ashlar.protocol.membership")
           .layer("resync")
           .definedBy("io.ashlar.protocol.resync")
+          .layer("comparison")
+          .definedBy("io.ashlar.protocol.comparison.internal")
           .layer("snapshot")
           .definedBy("io.ashlar.protocol.snapshot")
           .layer("io")
@@ -45,14 +47,18 @@ final class ProtocolArchitectureTest {
           .mayOnlyBeAccessedByLayers("machines")
           .whereLayer("resync")
           .mayOnlyBeAccessedByLayers("machines", "membership")
+          .whereLayer("comparison")
+          .mayOnlyBeAccessedByLayers("machines")
           .whereLayer("snapshot")
-          .mayOnlyBeAccessedByLayers("machines", "membership", "resync")
+          .mayOnlyBeAccessedByLayers("machines", "comparison", "membership", "resync")
           .whereLayer("io")
-          .mayOnlyBeAccessedByLayers("machines", "membership", "resync", "snapshot")
+          .mayOnlyBeAccessedByLayers("machines", "comparison", "membership", "resync", "snapshot")
           .whereLayer("state")
-          .mayOnlyBeAccessedByLayers("machines", "membership", "resync", "snapshot", "io")
+          .mayOnlyBeAccessedByLayers(
+              "machines", "comparison", "membership", "resync", "snapshot", "io")
           .whereLayer("peer")
-          .mayOnlyBeAccessedByLayers("machines", "membership", "resync", "snapshot", "io", "state")
+          .mayOnlyBeAccessedByLayers(
+              "machines", "comparison", "membership", "resync", "snapshot", "io", "state")
           .whereLayer("replica")
           .mayOnlyBeAccessedByLayers("machines");
 

@@ -28,6 +28,7 @@ final class LiveCluster {
   long resyncBytes;
 
   long extentsDescribed;
+  long comparisonBytes;
   long stamps;
 
   /** Each direction of a new connection is slower by up to this, so that others overtake it. */

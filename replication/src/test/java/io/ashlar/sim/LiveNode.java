@@ -193,6 +193,8 @@ final class LiveNode {
       pulls |= message instanceof Message.PullHello;
       cluster.resyncBytes += pulls || peer.pulls ? bytes : 0;
       cluster.extentsDescribed += message instanceof Sweep.Describe ? 1 : 0;
+      cluster.comparisonBytes +=
+          message instanceof Sweep.Compare || message instanceof Sweep.Compared ? bytes : 0;
       Message decoded = SimMessages.overTheWire(message);
       deliver(bytes, () -> peer.handler.received(peer, decoded));
     }

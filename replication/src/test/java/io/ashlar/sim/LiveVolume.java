@@ -24,6 +24,7 @@ import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.CloneLink;
+import io.ashlar.model.internal.ComparisonProgress;
 import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.runtime.NodePorts;
@@ -113,12 +114,13 @@ final class LiveVolume implements RecordStore {
   }
 
   private ReplicaMeta blank(VolumeId volume, LiveNode node) {
+    int firstEpoch = source.map(it -> Version.epoch(it.settled())).orElse(1);
     return ReplicaMeta.created(
         volume,
         node.replica,
         1,
         BLOCKS * BLOCK_BYTES,
-        MembershipRules.view(membership.withEpoch(1)));
+        MembershipRules.view(membership.withEpoch(firstEpoch)));
   }
 
   private void createReplica(LiveNode node) {
@@ -279,6 +281,28 @@ final class LiveVolume implements RecordStore {
   /** The model goes back to a snapshot, as the volume does by a rollback or a promotion. */
   void expectContentOf(Snapshot snapshot) {
     content.replaceAll((block, _) -> snapshots.get(snapshot.number()).getOrDefault(block, 0L));
+  }
+
+  /** The model takes these stamps by address, as the volume does when one replica is kept. */
+  void expectContent(Map<Long, Long> stamps) {
+    content.replaceAll((block, _) -> stamps.getOrDefault(block, 0L));
+    for (Snapshot snapshot : membership.snapshots()) {
+      for (long block : content.keySet()) {
+        long stamp = stamps.getOrDefault(Address.of(snapshot.number(), block), 0L);
+        snapshots.get(snapshot.number()).put(block, stamp);
+      }
+    }
+  }
+
+  /** 0 for the volume, and the numbers of its snapshots. */
+  List<Integer> views() {
+    List<Integer> views = new ArrayList<>(List.of(0));
+    membership.snapshots().forEach(it -> views.add(it.number()));
+    return views;
+  }
+
+  ComparisonProgress compare(ComparisonProgress from) {
+    return coordinator.compare(from);
   }
 
   void cloneOn(LiveNode node, Snapshot snapshot) {

@@ -38,7 +38,9 @@ final class Liveness {
     Liveness run = new Liveness(rng, DiskProfile.draw(rng), LinkProfile.draw(rng));
     int level = rng.oneIn(4) ? 3 : FeatureLevel.SUPPORTED;
     try {
-      switch (seed >= FamilyChurn.FIRST_SEED ? -1 : rng.nextInt(18)) {
+      int special = seed >= Divergence.FIRST_SEED ? -2 : -1;
+      switch (seed >= FamilyChurn.FIRST_SEED ? special : rng.nextInt(18)) {
+        case -2 -> new Divergence(rng, run.disk, run.link, 2 + rng.nextInt(2)).run(rng.oneIn(2));
         case -1 -> new FamilyChurn(rng, run.disk, run.link).run();
         case 0 -> run.scatteredReads(level == 3 ? 1 : 1 + rng.nextInt(4), level);
         case 1 -> run.bulkWrites(level == 3 ? 1 : 2 + rng.nextInt(5), level);

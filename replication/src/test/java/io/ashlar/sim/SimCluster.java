@@ -269,6 +269,7 @@ public final class SimCluster {
   private void begin() {
     nodes.values().forEach(SimNode::start);
     links.start();
+    new SimComparisons(this, rng.fork("comparisons")).start();
     Membership membership = records.view().membership();
     if (options.cloned()) {
       summary.clones++;

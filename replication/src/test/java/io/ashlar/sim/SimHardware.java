@@ -74,5 +74,8 @@ final class SimHardware {
         && (message instanceof Sweep.Locate || message instanceof Sweep.Located)) {
       throw new SimFailure("0.4.0 cannot decode " + message);
     }
+    if (!Feature.REPLICA_COMPARISON.enabledAt(featureLevel) && message instanceof Sweep.Compare) {
+      throw new SimFailure("0.5.0 cannot decode " + message);
+    }
   }
 }

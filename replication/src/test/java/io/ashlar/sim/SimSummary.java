@@ -76,6 +76,8 @@ public final class SimSummary {
   /** Extents that a member got with such a block as it joined. */
   long lostAtJoins;
 
+  long comparisons;
+
   long virtualNanos;
   final SimCoverage coverage = new SimCoverage();
 
@@ -142,6 +144,7 @@ public final class SimSummary {
     lostBlocks += other.lostBlocks;
     savedBlocks += other.savedBlocks;
     lostAtJoins += other.lostAtJoins;
+    comparisons += other.comparisons;
     virtualNanos += other.virtualNanos;
     coverage.add(other.coverage);
   }
@@ -160,7 +163,7 @@ public final class SimSummary {
             + " waits_stopped=%d failed_in_use=%d"
             + " switched_off=%d restored_stores=%d rotten_ends=%d vouched_ends=%d rotten_across=%d"
             + " rotten_snapshots=%d lost_blocks=%d saved_blocks=%d lost_at_joins=%d"
-            + " reversions=%d divergences=%d"
+            + " reversions=%d divergences=%d comparisons=%d"
             + " adoptions=%d shard_moves=%d aborted_shard_moves=%d killed_shard_moves=%d"
             + " forwarded=%d handovers=%d fenced_alone=%d"
             + " gray_faults=%d link_failovers=%d longest_outage_s=%d virtual_hours=%.2f",
@@ -216,6 +219,7 @@ public final class SimSummary {
         lostAtJoins,
         reversions,
         divergences,
+        comparisons,
         adoptions,
         shardMoves,
         abortedShardMoves,

@@ -113,13 +113,17 @@ final class ScaleRig implements AutoCloseable {
 
   /** Writes the first blocks of some extents. */
   void write(long count, int blocks, int depth, LongUnaryOperator extentOf) {
+    writeBlocks(count, blocks, depth, i -> extentOf.applyAsLong(i) * EXTENT_BLOCKS);
+  }
+
+  void writeBlocks(long count, int blocks, int depth, LongUnaryOperator firstBlockOf) {
     LogReplica volume = volume();
     int[] inFlight = {0};
     for (long i = 0; i < count; i++) {
       runUntil(() -> inFlight[0] < depth);
       inFlight[0]++;
       volume.applyIfNewer(
-          zeros(extentOf.applyAsLong(i) * EXTENT_BLOCKS, blocks),
+          zeros(firstBlockOf.applyAsLong(i), blocks),
           false,
           result -> {
             check(result == Result.OK, "Write failed");

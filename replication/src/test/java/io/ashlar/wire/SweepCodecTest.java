@@ -18,8 +18,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +76,11 @@ final class SweepCodecTest {
             new ChangedExtents(ranges, bounds[8]),
             new Sweep.Sizes(number(), number(), number(), number())),
         new Sweep.Describe(number(), 2, number(), number(), number()),
+        new Sweep.Compare(number(), 2, number(), 256, List.of(new Snapshot(3, number()))),
+        new Sweep.Compared(
+            number(),
+            bounds[8],
+            new TreeMap<>(Map.of(bounds[0], random.nextLong(), bounds[3], random.nextLong()))),
         new Sweep.Locate(number(), 2, number(), random.nextLong()),
         new Sweep.Located(
             number(),

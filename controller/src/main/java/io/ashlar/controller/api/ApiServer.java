@@ -29,6 +29,7 @@ import io.ashlar.controller.api.internal.node.NodesResource;
 import io.ashlar.controller.api.internal.snapshot.SnapshotsResource;
 import io.ashlar.controller.api.internal.volume.AttachmentsResource;
 import io.ashlar.controller.api.internal.volume.BranchesResource;
+import io.ashlar.controller.api.internal.volume.ComparisonResource;
 import io.ashlar.controller.api.internal.volume.DiagnosisResource;
 import io.ashlar.controller.api.internal.volume.IoResource;
 import io.ashlar.controller.api.internal.volume.OperationsResource;
@@ -164,6 +165,7 @@ public final class ApiServer implements AutoCloseable {
     all.add(new WhatIfResource(context));
     all.add(new AttachmentsResource(context));
     all.add(new PowerLossResource(context));
+    all.add(new ComparisonResource(context));
     all.add(new TrashResource(context));
     all.add(new RewindResource(context));
     all.add(new BranchesResource(context));

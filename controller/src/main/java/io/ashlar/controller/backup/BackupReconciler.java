@@ -25,6 +25,7 @@ import io.ashlar.controller.state.backup.BackupRecord.Phase;
 import io.ashlar.controller.state.backup.BackupRecord.Verification;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
@@ -260,10 +261,19 @@ final class BackupReconciler {
         catalog
             .base(backup.volumeId(), backup.target())
             .filter(_ -> !backup.options().full())
+            .filter(it -> !predatesRepair(it))
             .map(it -> it.manifest().toJson())
             .orElse("");
     return job.setBackup(
         BackupJob.newBuilder().setDraft(backup.manifest().toJson()).setParent(parent));
+  }
+
+  /** Such a backup may have been read from a replica that differed from the one that was kept. */
+  private boolean predatesRepair(BackupRecord base) {
+    return records
+        .findUnverified(base.volumeId())
+        .filter(it -> Comparison.predatesRepair(it.value(), base.snapshot()))
+        .isPresent();
   }
 
   private Step progress(Versioned<BackupRecord> stored, JobStatus status) {

@@ -54,7 +54,12 @@ final class HealthTransitions {
 
   private static boolean isSound(HealthReport health) {
     return !health.impaired()
-        && Stream.of(Kind.DATA_LOST, Kind.CORRUPT_BLOCKS, Kind.UNVERIFIED, Kind.STALLED)
+        && Stream.of(
+                Kind.DATA_LOST,
+                Kind.CORRUPT_BLOCKS,
+                Kind.UNVERIFIED,
+                Kind.STALLED,
+                Kind.REPLICAS_DIFFER)
             .noneMatch(health::has);
   }
 

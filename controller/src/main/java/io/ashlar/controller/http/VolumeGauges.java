@@ -4,6 +4,7 @@ import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary.State;
+import io.ashlar.controller.state.internal.Comparison;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
@@ -43,6 +44,10 @@ final class VolumeGauges {
         "ashlar.volume.healthy",
         "1 unless the volume is degraded, blocked or has a fault",
         it -> it.health().abnormal() ? 0 : 1);
+    perVolume(
+        "ashlar.volume.replicas.identical.timestamp.seconds",
+        "When a comparison last found the in-sync replicas identical; 0 until one has",
+        it -> Comparison.of(it.record()).last().identicalMillis() / 1000);
     define(
         "ashlar.volume.problem",
         "1 while the volume has this problem, otherwise absent",

@@ -35,7 +35,9 @@ import io.ashlar.control.v1.TakeSnapshotRequest;
 import io.ashlar.control.v1.VerifyBlocksRequest;
 import io.ashlar.control.v1.VolumeStatusReply;
 import io.ashlar.control.v1.VolumeStatusRequest;
+import io.ashlar.control.v1.internal.CompareRequest;
 import io.ashlar.control.v1.internal.PowerLossGrpc;
+import io.ashlar.control.v1.internal.ReplicaComparisonGrpc;
 import io.ashlar.control.v1.internal.StopWaitingRequest;
 import io.ashlar.controller.internal.health.Inventory;
 import io.ashlar.controller.nodes.NodeAgents.Promise;
@@ -52,6 +54,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.ComparisonProgress;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsNames;
@@ -334,6 +337,24 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
                     .withDeadline(stub.getCallOptions().getDeadline())
                     .stopWaiting(request))
         .getMissingList();
+  }
+
+  @Override
+  public ComparisonProgress compare(NodeId node, VolumeId volume, ComparisonProgress from)
+      throws AgentException {
+    CompareRequest request =
+        CompareRequest.newBuilder()
+            .setVolumeId(volume.value())
+            .setFrom(ComparisonMapping.message(from))
+            .build();
+    return ComparisonMapping.progress(
+        call(
+            node,
+            "comparing replicas",
+            stub ->
+                ReplicaComparisonGrpc.newBlockingStub(stub.getChannel())
+                    .withDeadline(stub.getCallOptions().getDeadline())
+                    .compare(request)));
   }
 
   @Override

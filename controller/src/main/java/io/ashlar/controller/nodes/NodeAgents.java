@@ -19,6 +19,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.ComparisonProgress;
 import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.util.List;
@@ -180,6 +181,13 @@ public interface NodeAgents {
   default List<String> stopWaiting(NodeId node, VolumeId volume) throws AgentException {
     throw new AgentException(
         AgentException.Kind.REFUSED, node, "ending the wait", "not supported", null);
+  }
+
+  /** Has the volume's coordinator start or resume a comparison, and returns its progress. */
+  default ComparisonProgress compare(NodeId node, VolumeId volume, ComparisonProgress from)
+      throws AgentException {
+    throw new AgentException(
+        AgentException.Kind.REFUSED, node, "comparing replicas", "not supported", null);
   }
 
   /** Has the node check, or take over, a pool of another node. */

@@ -9,6 +9,7 @@ import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -50,6 +51,12 @@ public record VolumeHealthView(NodeDirectory nodes) {
         && nodes.isHeard(member.node())
         && !nodes.dependencies().isStalled(member)
         && nodes.observations().presence(member) == Presence.PRESENT;
+  }
+
+  /** Whether a new coordinator would find every in-sync replica, and evict none. */
+  @Internal
+  public boolean areAllIntact(VolumeRecord record) {
+    return record.membership().members().stream().filter(Member::inSync).allMatch(this::isIntact);
   }
 
   /** Whether its node has reported that it lacks all or part of this replica. */

@@ -83,6 +83,7 @@ public record HealthReport(
       return Optional.of(VolumeFault.Kind.DATA_LOST);
     }
     return Stream.of(
+            VolumeFault.Kind.REPLICAS_DIFFER,
             VolumeFault.Kind.OUT_OF_SPACE,
             VolumeFault.Kind.STALLED,
             VolumeFault.Kind.CORRUPT_BLOCKS,

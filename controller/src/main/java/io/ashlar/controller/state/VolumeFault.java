@@ -14,7 +14,9 @@ public record VolumeFault(Kind kind, String detail) {
     /** A reachable node has not reported its replicas. */
     UNVERIFIED("Unverified"),
     /** Its requests do not complete, or a disk under an in-sync replica hangs. */
-    STALLED("Stalled");
+    STALLED("Stalled"),
+    /** A comparison has found that the in-sync replicas hold different data. */
+    REPLICAS_DIFFER("ReplicasDiffer");
 
     private final String reason;
 

@@ -8,6 +8,7 @@ import io.ashlar.controller.state.Operations.Creating;
 import io.ashlar.controller.state.Operations.Deleting;
 import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.Operations.Fencing;
+import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
@@ -26,6 +27,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DivergenceRules;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachRules;
 import io.ashlar.model.internal.MultiAttachment;
@@ -66,7 +68,8 @@ public record VolumeRecord(
     @StoredAs(value = "rewind", since = 3) Optional<Rewind> rewind,
     @StoredAs(value = "history", since = 4) Optional<VolumeHistory> history,
     @StoredAs(value = "rollbackJob", since = 4) Optional<RollbackJob> rollbackJob,
-    @StoredAs(value = "replacement", since = 4) Optional<Replacement> replacement)
+    @StoredAs(value = "replacement", since = 4) Optional<Replacement> replacement,
+    @StoredAs(value = "comparison", since = 6) Optional<Comparison> comparison)
     implements Indexed {
 
   public VolumeRecord {
@@ -81,6 +84,49 @@ public record VolumeRecord(
     history = Objects.requireNonNullElse(history, Optional.empty());
     rollbackJob = Objects.requireNonNullElse(rollbackJob, Optional.empty());
     replacement = Objects.requireNonNullElse(replacement, Optional.empty());
+    comparison = Objects.requireNonNullElse(comparison, Optional.empty());
+  }
+
+  /** With replicas that were never compared. */
+  public VolumeRecord(
+      VolumeId id,
+      VolumeSpec spec,
+      Membership membership,
+      FormatState format,
+      String fsType,
+      Optional<Publication> publication,
+      Operations operations,
+      Optional<WrappedKey> key,
+      SnapshotBook snapshots,
+      Optional<ContentSource> source,
+      Integer era,
+      Optional<Share> share,
+      Optional<DataLoss> loss,
+      Optional<TrashEntry> trash,
+      Optional<Rewind> rewind,
+      Optional<VolumeHistory> history,
+      Optional<RollbackJob> rollbackJob,
+      Optional<Replacement> replacement) {
+    this(
+        id,
+        spec,
+        membership,
+        format,
+        fsType,
+        publication,
+        operations,
+        key,
+        snapshots,
+        source,
+        era,
+        share,
+        loss,
+        trash,
+        rewind,
+        history,
+        rollbackJob,
+        replacement,
+        Optional.empty());
   }
 
   /** With no history, rollback job or replacement. */
@@ -572,6 +618,17 @@ public record VolumeRecord(
     return with(copy -> copy.replacement = next);
   }
 
+  /** See {@link DivergenceRules#keeping}. As after a promotion, no bookmark is valid. */
+  @Internal
+  public VolumeRecord keeping(long replica) {
+    return withMembership(DivergenceRules.keeping(membership, replica))
+        .withSnapshots(snapshots.withBookmarks(List.of()));
+  }
+
+  public VolumeRecord withComparison(Comparison next) {
+    return with(copy -> copy.comparison = Optional.of(next));
+  }
+
   private VolumeRecord with(Consumer<Builder> change) {
     Builder copy = new Builder();
     change.accept(copy);
@@ -597,6 +654,7 @@ public record VolumeRecord(
     Optional<VolumeHistory> history = history();
     Optional<RollbackJob> rollbackJob = rollbackJob();
     Optional<Replacement> replacement = replacement();
+    Optional<Comparison> comparison = comparison();
 
     VolumeRecord build() {
       return new VolumeRecord(
@@ -617,7 +675,8 @@ public record VolumeRecord(
           rewind,
           history,
           rollbackJob,
-          replacement);
+          replacement,
+          comparison);
     }
   }
 }

@@ -88,7 +88,7 @@ components:
       content: {application/json: {schema: {$ref: "#/components/schemas/Volume"}}}
   schemas:
     VolumeState:
-      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, CorruptBlocks, Unverified, Stalled, Healthy]
+      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, ReplicasDiffer, CorruptBlocks, Unverified, Stalled, Healthy]
     FileSystemUse:
       type: object
       additionalProperties: false
@@ -173,6 +173,7 @@ components:
         fileSystemUse: {$ref: "#/components/schemas/FileSystemUse", description: "Only for a single volume, while its file system is mounted writable."}
         copiesToWrite: {type: integer, description: "In-sync copies that writes need."}
         faults: {type: array, items: {$ref: "#/components/schemas/Fault"}}
+        comparison: {$ref: "#/components/schemas/ReplicaComparison"}
         claim: {$ref: "#/components/schemas/Claim"}
         attachedNodes:
           type: array
@@ -212,7 +213,7 @@ components:
       additionalProperties: false
       required: [kind, detail]
       properties:
-        kind: {enum: [DeadMount, OutOfSpace, DataLost, ReplicaMissing, CorruptBlocks, Unverified, Stalled]}
+        kind: {enum: [DeadMount, OutOfSpace, DataLost, ReplicaMissing, CorruptBlocks, Unverified, Stalled, ReplicasDiffer]}
         detail: {type: string}
     Copy:
       type: object

@@ -92,6 +92,7 @@ final class NodeRpcMatrixTest {
           "BackupAgent",
           "ShareAgent",
           "PowerLoss",
+          "ReplicaComparison",
           "FileSystemStats",
           "NodeStats",
           "Catalog",

@@ -223,6 +223,7 @@ final class Administrator {
           case VOLUME_DETACH ->
               () -> client().unpublish(warnedAbout(action), new NodeId(words.get(2)));
           case VOLUME_PROMOTE -> () -> promote(warnedAbout(action), new NodeId(words.get(1)));
+          case VOLUME_VERIFY -> () -> keep(warnedAbout(action), new NodeId(words.get(2)));
           case VOLUME_ROLLBACK ->
               () ->
                   site.services()
@@ -324,6 +325,20 @@ final class Administrator {
     } catch (RefusedException unconfirmed) {
       world.count("detachments_unconfirmed");
     }
+  }
+
+  /** The finding says to stop the pod first. */
+  private void keep(VolumeId volume, NodeId node) {
+    Optional<ModelClaim> used = world.claimOf(volume).filter(it -> it.wantsPod);
+    used.ifPresent(it -> it.wantsPod = false);
+    site.await("the pod's end", () -> !site.record(volume).membership().inUse());
+    site.call(() -> client().keep(volume, node));
+    used.ifPresent(it -> it.wantsPod = true);
+    ModelReplica kept = world.nodes.get(node).current(volume).orElseThrow();
+    Violation.require(
+        site.record(volume).membership().inSync().equals(Set.of(kept.replica)),
+        "another replica than the one on %s is kept",
+        node);
   }
 
   private void promote(VolumeId volume, NodeId node) {

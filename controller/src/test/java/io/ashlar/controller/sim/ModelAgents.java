@@ -24,6 +24,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.ComparisonProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -243,6 +244,16 @@ class ModelAgents implements NodeAgents {
   public OptionalLong lastVersion(NodeId node, VolumeId volume) throws AgentException {
     ModelCoordinator coordinator = reach(node).coordinators.get(volume);
     return coordinator == null ? OptionalLong.empty() : coordinator.lastVersion();
+  }
+
+  @Override
+  public ComparisonProgress compare(NodeId node, VolumeId volume, ComparisonProgress from)
+      throws AgentException {
+    ModelCoordinator coordinator = reach(node).coordinators.get(volume);
+    if (coordinator == null) {
+      throw refused(node, "the volume has no coordinator here");
+    }
+    return coordinator.compare(from);
   }
 
   @Override

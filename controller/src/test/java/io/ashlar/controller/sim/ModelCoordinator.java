@@ -14,7 +14,10 @@ import io.ashlar.model.MembershipRules;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.ComparisonProgress;
+import io.ashlar.model.internal.DivergenceRules;
 import io.ashlar.model.internal.MultiAttachRules;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -41,6 +44,7 @@ final class ModelCoordinator {
   private final World world;
   private final ModelNode node;
   private final Truth volume;
+  private final ModelComparison comparison = new ModelComparison();
   private VolumeView view;
   private Membership membership;
   private boolean reload = true;
@@ -337,6 +341,19 @@ final class ModelCoordinator {
     }
   }
 
+  ComparisonProgress compare(ComparisonProgress from) {
+    List<ModelReplica> replicas = new ArrayList<>();
+    for (long replica : serving ? from.replicas() : List.<Long>of()) {
+      membership
+          .member(replica)
+          .filter(Member::inSync)
+          .flatMap(this::reach)
+          .ifPresent(replicas::add);
+    }
+    return comparison.resume(
+        world, from, replicas.size() == from.sides().size() ? replicas : List.of());
+  }
+
   OptionalLong lastVersion() {
     return serving ? OptionalLong.of(settled) : OptionalLong.empty();
   }
@@ -422,6 +439,11 @@ final class ModelCoordinator {
       target.sizeBytes = source.sizeBytes;
       target.corrupt.clear();
       target.corrupt.addAll(source.corrupt);
+      if (member.lastInSync() <= DivergenceRules.DIVERGED) { // a delta misses what was forgotten
+        target.forgotten.clear();
+        target.forgotten.addAll(source.forgotten);
+        target.writesWhenForgetting = source.writesWhenForgetting;
+      }
       if (swap(membership.withMember(member.replica(), it -> it.withState(ReplicaState.IN_SYNC)))) {
         target.resyncing = false;
         serve();

@@ -39,6 +39,11 @@ final class ModelReplica {
 
   final Set<Long> corrupt = new TreeSet<>();
 
+  /** The extents in which it silently lacks a write, which only a comparison reveals. */
+  final Set<Long> forgotten = new TreeSet<>();
+
+  long writesWhenForgetting;
+
   /** With the bytes that only each one holds, oldest first. */
   final SequencedMap<Snapshot, Long> snapshots = new LinkedHashMap<>();
 

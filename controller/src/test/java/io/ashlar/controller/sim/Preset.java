@@ -16,6 +16,7 @@ enum Preset {
   MIRRORS,
   ROLES,
   ADOPTIONS,
+  DIVERGENCE,
   EXPAND,
   CLOUD;
 
@@ -37,6 +38,7 @@ enum Preset {
       case MIRRORS -> new MirrorScenario(run)::run;
       case ROLES -> new RoleScenario(run)::run;
       case NETWORK -> new NetworkScenario(run)::run;
+      case DIVERGENCE -> new DivergenceScenario(run)::run;
       case ADOPTIONS -> new AdoptionScenario(run)::run;
       case CLOUD -> new PoolClaimScenario(run)::run;
       case EXPAND -> new AutoExpandScenario(run)::run;

@@ -4,6 +4,7 @@ import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.attachment.AttachRequest;
+import io.ashlar.controller.internal.comparison.ComparisonService;
 import io.ashlar.controller.internal.parameter.ParameterUpdate;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.status.Finding;
@@ -150,6 +151,15 @@ public final class SimClient {
 
   void promote(VolumeId volume, NodeId node) {
     services.volumes().promote(volume.value(), node, true, ANY_REVISION);
+  }
+
+  void verify(VolumeId volume) {
+    var _ = new ComparisonService(services.cluster(), services.records()).verify(volume.value());
+  }
+
+  void keep(VolumeId volume, NodeId node) {
+    var _ =
+        new ComparisonService(services.cluster(), services.records()).keep(volume.value(), node);
   }
 
   void acknowledgeLoss(VolumeId volume) {

@@ -76,6 +76,9 @@ final class World {
   private boolean inModel;
   private int nodeCount;
 
+  /** The polls that a comparison of replicas takes. */
+  int comparisonSteps = 1;
+
   World(long seed, int controllerCount) {
     random = new Random(seed * 0x9e3779b97f4a7c15L);
     loop = new EventLoop(random);

@@ -5,6 +5,9 @@ public enum Feature {
   /** A rewind that is rolling back, or a replacement that is switching, can be reversed. */
   OPERATION_REVERSAL(5),
 
+  /** In-sync replicas are compared, and a volume's record keeps the result. */
+  REPLICA_COMPARISON(6),
+
   /** Backup targets, backups and schedules. */
   BACKUPS(2),
   /** The cluster key wraps volume keys. */

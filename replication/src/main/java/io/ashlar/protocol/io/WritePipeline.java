@@ -2,6 +2,7 @@ package io.ashlar.protocol.io;
 
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.state.CoordinatorContext;
@@ -60,6 +61,7 @@ public final class WritePipeline {
   private final long[] streamConnection = new long[64];
 
   private IssueListener listener = NO_LISTENER;
+  private IssueListener watcher = NO_LISTENER;
   private long sequence;
   private long lastVersion;
   private long watermark;
@@ -258,6 +260,7 @@ public final class WritePipeline {
     issuedWrites++;
     lastVersion = op.lastVersion();
     listener.issued(op.firstBlock, op.blocks);
+    watcher.issued(op.firstBlock, op.blocks);
     inFlight.add(op);
     inFlightVersions += op.versions();
     for (MemberLink member : context.members().all()) {
@@ -417,6 +420,18 @@ public final class WritePipeline {
 
   public void clearIssueListener() {
     listener = NO_LISTENER;
+  }
+
+  /** Reports every write above the current watermark, until {@link #stopWatching}. */
+  @Internal
+  public void watch(IssueListener next) {
+    watcher = next;
+    inFlight.forEach(op -> next.issued(op.firstBlock, op.blocks));
+  }
+
+  @Internal
+  public void stopWatching() {
+    watcher = NO_LISTENER;
   }
 
   /** Whether all members in the mask have applied every write below this version. */

@@ -130,6 +130,9 @@ final class ExtentSweep {
   /** Even an empty linked clone has everything that the volume began with. */
   private ResyncMarks.Mark baseAt(long extent) {
     ResyncMarks.Mark known = bases.at(extent);
+    if (bases.diverged()) {
+      return known;
+    }
     long inherited = store.meta().source().map(CloneSource::settled).orElse(Version.NONE);
     return new ResyncMarks.Mark(known.end(), Math.max(known.version(), inherited));
   }

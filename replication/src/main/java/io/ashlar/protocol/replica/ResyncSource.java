@@ -1,6 +1,7 @@
 package io.ashlar.protocol.replica;
 
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
+import static io.ashlar.protocol.replica.ViewDigest.mix;
 
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
@@ -125,6 +126,11 @@ public final class ResyncSource {
         });
   }
 
+  @Internal
+  public void compare(ReplicaSession session, Sweep.Compare compare) {
+    new DigestScan(store, session, compare).start();
+  }
+
   /** After a reconnect, a snapshot is announced before the writes that it contains are resent. */
   private int settledSnapshot(long appliedBelow) {
     long received =
@@ -176,13 +182,6 @@ public final class ResyncSource {
       }
     }
     return hash;
-  }
-
-  /** Finaliser of SplitMix64: any bit of the input changes about half of the output. */
-  private static long mix(long z) {
-    long a = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
-    long b = (a ^ (a >>> 27)) * 0x94D049BB133111EBL;
-    return b ^ (b >>> 31);
   }
 
   /** Serves one extent to a target. An untrusted replica refuses. */

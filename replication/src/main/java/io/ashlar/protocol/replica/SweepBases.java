@@ -8,8 +8,9 @@ import io.ashlar.model.internal.ResyncMarks;
  * The version up to which each of a target's extents is known to be right.
  *
  * @param fresh first and last extent of each range whose shard was lost
+ * @param diverged whether even the blocks that a linked clone inherits may be wrong
  */
-record SweepBases(long base, ResyncMarks marks, long[] fresh) {
+record SweepBases(long base, ResyncMarks marks, long[] fresh, boolean diverged) {
   /** The base of this extent, and where the next one begins. */
   ResyncMarks.Mark at(long extent) {
     return marks.covering(extent).orElseGet(() -> unmarked(extent));

@@ -6,6 +6,7 @@ import io.ashlar.model.ReplicaMeta.Incomplete;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.DivergenceRules;
 import io.ashlar.model.internal.ResyncMarks;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.ResyncBudget;
@@ -106,7 +107,9 @@ final class SweepTarget {
         source.filter(it -> it.isShared() && context.effects().hasSource(it));
     // Without its source, a clone lacks blocks in extents that it never changed (I33).
     boolean unlinks = !link.equals(source);
-    long base = unlinks ? Version.NONE : baseBeneathClones(knownBase, cap, kept, wanted);
+    boolean diverged = begin.lastInSync() == DivergenceRules.DIVERGED;
+    long base =
+        unlinks || diverged ? Version.NONE : baseBeneathClones(knownBase, cap, kept, wanted);
     ResyncMarks marks =
         metaWriter
             .latest()
@@ -117,7 +120,7 @@ final class SweepTarget {
             .orElse(ResyncMarks.NONE);
     Runnable prepared =
         () -> {
-          bases = new SweepBases(base, marks, fresh.get());
+          bases = new SweepBases(base, marks, fresh.get(), diverged);
           session.send(new Message.Begun(begin.request(), base, 0, bases.fresh()));
         };
     metaWriter.change(

@@ -3,6 +3,7 @@ package io.ashlar.protocol.snapshot;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.io.FlushPath;
 import io.ashlar.protocol.io.WritePipeline;
 import io.ashlar.protocol.peer.MemberLink;
@@ -123,6 +124,19 @@ public final class SnapshotPath {
       all.add(taking);
     }
     return all;
+  }
+
+  /** The snapshots that members are told to keep, oldest first, committed or not. */
+  @Internal
+  public List<Snapshot> announced() {
+    refreshList();
+    return list;
+  }
+
+  /** Whether the member has confirmed a list on its current connection. */
+  @Internal
+  public boolean isConfirmedBy(MemberLink member) {
+    return confirmed[member.slot()].connection() == member.connection();
   }
 
   /**

@@ -4,6 +4,7 @@ import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeFault.Kind;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.model.Address;
 import io.ashlar.model.Member;
@@ -85,6 +86,11 @@ public final class HealthRules {
         .ifPresent(detail -> faults.add(new VolumeFault(Kind.DATA_LOST, detail)));
     if (!defective.isEmpty() && loss.replicas().isEmpty()) {
       faults.add(new VolumeFault(Kind.REPLICA_MISSING, describe(defective)));
+    }
+    if (Comparison.differs(record)) {
+      faults.add(
+          new VolumeFault(
+              Kind.REPLICAS_DIFFER, "the replicas hold different data: see 'ashlar status'"));
     }
     if (corruptionDiffers) {
       faults.add(new VolumeFault(Kind.CORRUPT_BLOCKS, describeCorruption(remaining)));

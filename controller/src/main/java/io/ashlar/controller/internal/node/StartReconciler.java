@@ -2,6 +2,7 @@ package io.ashlar.controller.internal.node;
 
 import io.ashlar.controller.internal.disks.DiskExposure;
 import io.ashlar.controller.internal.disks.DiskRegistry;
+import io.ashlar.controller.internal.health.ComparisonRequests;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.NodeRecord;
@@ -16,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Announces suspect starts, and forgets absent and reverted disks once no volume has depended on
- * them for a day. Runs on the leader, in one thread.
+ * Announces suspect starts and has those nodes' replicas compared. Forgets absent and reverted
+ * disks once no volume has depended on them for a day. Runs on the leader, in one thread.
  */
 public final class StartReconciler {
   /** Time for an operator to notice a missing mount that no volume has suffered from. */
@@ -58,6 +59,8 @@ public final class StartReconciler {
     if (disks.suspectStart().isEmpty() || disks.instance() != node.get().value().instance()) {
       return;
     }
+    // First, so that a change of leader repeats the request instead of losing it.
+    ComparisonRequests.onNode(cluster.volumes(), id);
     if (registry.swap(node.get(), disks.withSuspectStart(Optional.empty()))) {
       String row = disks.suspectStart().get();
       if (row.equals(Row.DISKS_ABSENT.name())) {

@@ -33,7 +33,8 @@ public record Action(Verb verb, List<String> arguments, String warning) {
     VOLUME_DELETE,
     VOLUME_DETACH,
     VOLUME_PROMOTE,
-    VOLUME_ROLLBACK;
+    VOLUME_ROLLBACK,
+    VOLUME_VERIFY;
 
     /** The CLI's subcommand. */
     @JsonValue

@@ -346,6 +346,10 @@ public enum FindingCode {
       "A node lacks all or part of a replica that was in sync.",
       "It is rebuilt if a node has space. Look for an absent or failed disk.",
       "troubleshooting.md#a-disk-fails-or-corrupts-data"),
+  REPLICAS_DIFFER(
+      "A comparison has found that a volume's in-sync replicas hold different data.",
+      "Stop the workload, and keep one replica with `ashlar volume verify --keep`.",
+      "troubleshooting.md#replicas-differ"),
   REPLICAS_MISSING(
       "A volume has fewer replicas than requested.",
       "Add or uncordon a node with free space, or lower `replicas`.",

@@ -140,6 +140,7 @@ public final class StatusService {
     backups.ifPresent(
         it -> findings.addAll(new HistoryFindings(cluster, it, records, name).ofVolumes()));
     findings.addAll(ManifestFindings.of(records, name));
+    findings.addAll(new DivergenceFindings(cluster, name).forTenant(records));
     findings.addAll(
         OperationFindings.of(
             stalled.get().stream()
@@ -288,6 +289,7 @@ public final class StatusService {
     all.addAll(
         VolumeFindings.of(volumes, nodes.stream().filter(it -> !it.computeOnly()).count() == 1));
     all.addAll(ManifestFindings.of(records, name));
+    all.addAll(new DivergenceFindings(cluster, name).of(records));
     FillingFindings.ofFileSystems(filling.get(), name).ifPresent(all::add);
     FillingFindings.ofFullFileSystems(records, fullFileSystems.get(), name).ifPresent(all::add);
     all.addAll(
@@ -318,6 +320,9 @@ public final class StatusService {
     }
     if (findings.stream().anyMatch(it -> it.kind() == FindingCode.SPLIT_BRAIN)) {
       return "Two clusters write to the same data.";
+    }
+    if (findings.stream().anyMatch(it -> it.kind() == FindingCode.REPLICAS_DIFFER)) {
+      return "Some replicas hold different data.";
     }
     if (worst(findings) == Severity.CRITICAL) {
       return "Some data cannot be read or written.";

@@ -9,6 +9,7 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.env.Clock;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
@@ -27,9 +28,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens a coordinator without a front-end while a detached volume needs a resync, a repair of
- * corrupt blocks, an eviction or a snapshot change. It waits after a detach, because the next
- * attachment would have to wait for this coordinator's leases; a pending snapshot and corruption,
- * which a backup may be waiting on, skip the wait. Runs on the volume's reconcile thread.
+ * corrupt blocks, an eviction, a comparison or a snapshot change. It waits after a detach, because
+ * the next attachment would have to wait for this coordinator's leases; a pending snapshot and
+ * corruption, which a backup may be waiting on, skip the wait. Runs on the volume's reconcile
+ * thread.
  */
 public final class DetachedRepair {
   private static final Logger log = LoggerFactory.getLogger(DetachedRepair.class);
@@ -99,6 +101,7 @@ public final class DetachedRepair {
     return SnapshotChanges.needCoordinator(record)
         || cluster.health().assess(record).repairable()
         || keepsClonesWaiting(record)
+        || canBeCompared(record)
         || record.membership().members().stream()
             .anyMatch(member -> member.leaving() && member.inSync() && record.canSpareLeaving())
         || record.membership().members().stream()
@@ -108,6 +111,13 @@ public final class DetachedRepair {
                         && member.state() != ReplicaState.FAILED
                         && !record.membership().durable().isDiverged(member.incarnation())
                         && cluster.nodes().isReachable(member.node()));
+  }
+
+  private boolean canBeCompared(VolumeRecord record) {
+    Optional<Comparison.Run> run = Comparison.of(record).run();
+    return run.isPresent()
+        && record.membership().inSync().containsAll(run.get().progress().replicas())
+        && cluster.health().areAllIntact(record);
   }
 
   /** Linked clones cannot read a replica that has joined until a coordinator has told it so. */
@@ -124,6 +134,8 @@ public final class DetachedRepair {
     Duration left = delay.minusNanos(clock.nanos() - sinceNanos);
     boolean urgent =
         SnapshotChanges.next(record).isPresent()
+            || Comparison.of(record).run().filter(Comparison.Run::requested).isPresent()
+            || Comparison.of(record).isRepairing()
             || cluster.health().of(record).has(VolumeFault.Kind.CORRUPT_BLOCKS);
     if (left.isPositive() && !urgent) {
       return Step.after(left, "detached a moment ago");

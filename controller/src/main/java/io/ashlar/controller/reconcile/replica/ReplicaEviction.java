@@ -6,6 +6,7 @@ import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
@@ -40,7 +41,9 @@ public final class ReplicaEviction {
 
   /** Whether {@link #step} may have work; makes no requests. */
   public boolean wanted(VolumeRecord record) {
+    // Each of several differing replicas may hold writes that the operator wants to keep.
     return record.exists()
+        && !Comparison.differs(record)
         && (record.copiesMissing() < 0
             || DrainPolicy.nextToMove(cluster.nodes(), record).isPresent()
             || record.membership().members().stream()

@@ -8,11 +8,13 @@ import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.Operations.Creating;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.View;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -70,9 +72,23 @@ public final class CreationReconciler {
             : failed(volume, outcome.getKey(), failure);
       }
     }
-    cluster.volumes().swap(volume, record.created());
+    cluster.volumes().swap(volume, withComparison(record.created()));
     record.membership().members().forEach(member -> tries.remove(member.replica()));
     return Step.AGAIN;
+  }
+
+  /** New replicas need no comparison, unless they were cloned from ones that may differ. */
+  private VolumeRecord withComparison(VolumeRecord record) {
+    if (!cluster.volumes().allows(Feature.REPLICA_COMPARISON) || record.comparison().isPresent()) {
+      return record;
+    }
+    VolumeRecord born =
+        record.withComparison(Comparison.born(cluster.platform().epochMillis(), record.era()));
+    Optional<VolumeRecord> source =
+        record.source().flatMap(it -> cluster.cachedVolume(it.volume().value()));
+    return source.isPresent() && !Comparison.isTrusted(source.get())
+        ? Comparison.requested(born)
+        : born;
   }
 
   /** Only nodes with a replica of the source can clone it, so a failing one is dropped. */

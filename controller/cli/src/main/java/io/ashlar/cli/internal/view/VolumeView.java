@@ -75,6 +75,11 @@ public final class VolumeView implements View<Volume> {
       lines.add(label, replica.node() + " " + state(replica));
       label = "";
     }
+    label = "Verified";
+    for (String line : volume.comparison().map(ComparisonView::lines).orElse(List.of())) {
+      lines.add(label, line);
+      label = "";
+    }
     return lines.text();
   }
 

@@ -67,7 +67,8 @@ public record VolumeJson(
     ShareJson share,
     List<String> attachedNodes,
     LinkJson link,
-    FileSystemUse fileSystemUse) {
+    FileSystemUse fileSystemUse,
+    ComparisonJson comparison) {
 
   /** Of a volume that is a device and nothing else. */
   public static final String RAW = "none";
@@ -183,7 +184,8 @@ public record VolumeJson(
         record.shared() ? ShareJson.of(record) : null,
         attachedNodes(record),
         SourceLink.isLinked(record) ? LinkJson.of(record, details) : null,
-        use.orElse(null));
+        use.orElse(null),
+        ComparisonJson.of(record));
   }
 
   private static List<String> attachedNodes(VolumeRecord record) {

@@ -55,6 +55,7 @@ public final class VolumesResource implements Resource {
               Stream.of(
                       VolumeFault.Kind.OUT_OF_SPACE,
                       VolumeFault.Kind.DATA_LOST,
+                      VolumeFault.Kind.REPLICAS_DIFFER,
                       VolumeFault.Kind.CORRUPT_BLOCKS,
                       VolumeFault.Kind.STALLED,
                       VolumeFault.Kind.UNVERIFIED)

@@ -31,6 +31,7 @@ record SyncWait(Api api, PrintWriter notes) {
     return volume
             .state()
             .is(VolumeState.HEALTHY, VolumeState.OUT_OF_SPACE, VolumeState.CORRUPT_BLOCKS)
-        || (volume.state().is(VolumeState.DATA_LOST) && replicas.inSync() >= replicas.desired());
+        || (volume.state().is(VolumeState.DATA_LOST, VolumeState.REPLICAS_DIFFER)
+            && replicas.inSync() >= replicas.desired());
   }
 }

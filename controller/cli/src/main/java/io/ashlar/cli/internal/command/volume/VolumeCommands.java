@@ -41,6 +41,7 @@ import picocli.CommandLine.Option;
       VolumeAcknowledgeLoss.class,
       VolumeAcknowledgeFork.class,
       VolumeStopWaiting.class,
+      VolumeVerify.class,
       VolumeAttach.class,
       VolumeDetach.class,
       VolumeMount.class,

@@ -1,0 +1,78 @@
+package io.ashlar.protocol.comparison.internal;
+
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.ComparisonProgress;
+import io.ashlar.model.internal.ComparisonProgress.Side;
+import io.ashlar.model.internal.ExtentLayers.Content;
+import io.ashlar.wire.internal.Sweep;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Compares the replicas' indexes of one extent block by block, in every view. Pure. */
+final class ExtentTally {
+  private final List<Sweep.Described> indexes;
+  private final List<Content> contents;
+  private final long[] missingMasks;
+  private final boolean[] conflicting;
+
+  private ExtentTally(List<Sweep.Described> indexes) {
+    this.indexes = indexes;
+    this.contents = indexes.stream().map(it -> it.layers().current()).toList();
+    this.missingMasks = new long[indexes.size()];
+    this.conflicting = new boolean[indexes.size()];
+  }
+
+  /**
+   * The counts of this extent alone.
+   *
+   * @param indexes in the order of the replicas
+   * @param snapshots oldest first, each complete on every replica
+   * @param writtenMask the blocks with a write that some of the indexes may not show yet
+   */
+  static ComparisonProgress of(
+      List<Long> replicas,
+      List<Sweep.Described> indexes,
+      List<Snapshot> snapshots,
+      long writtenMask) {
+    ExtentTally tally = new ExtentTally(indexes);
+    long inVolume = tally.compareView(~writtenMask);
+    long inAnyView = inVolume;
+    for (Snapshot snapshot : snapshots.reversed()) {
+      tally.contents.forEach(content -> content.rewindTo(snapshot));
+      inAnyView |= tally.compareView(-1L);
+    }
+    List<Side> sides = new ArrayList<>();
+    for (int i = 0; i < replicas.size(); i++) {
+      sides.add(
+          new Side(replicas.get(i), Long.bitCount(tally.missingMasks[i]), tally.conflicting[i]));
+    }
+    return new ComparisonProgress(
+        0, 0, sides, Long.bitCount(inAnyView), Long.bitCount(inVolume), 0);
+  }
+
+  /** Returns the blocks of the mask that differ. */
+  private long compareView(long mask) {
+    long differing = 0;
+    for (Content other : contents) {
+      differing |= contents.getFirst().differences(other) & mask;
+    }
+    for (long left = differing; left != 0; left &= left - 1) {
+      compareBlock(Long.numberOfTrailingZeros(left));
+    }
+    return differing;
+  }
+
+  private void compareBlock(int block) {
+    for (int side = 0; side < contents.size(); side++) {
+      Content own = contents.get(side);
+      for (Content other : contents) {
+        long version = other.version(block);
+        if (version > own.version(block)
+            || (version == own.version(block) && other.crc(block) != own.crc(block))) {
+          missingMasks[side] |= 1L << block;
+          conflicting[side] |= version <= indexes.get(side).highest();
+        }
+      }
+    }
+  }
+}
