@@ -81,10 +81,7 @@ final class TargetCommands extends NamedResource<BackupTarget> {
               "listing",
               it -> it.state().is(BackupTargetState.PENDING));
       if (target.state().is(BackupTargetState.UNAVAILABLE)) {
-        throw failure(
-            "target " + name + " is saved, but unavailable",
-            target.message(),
-            "Fix the cause and repeat the command.");
+        throw failure("target " + name + " is saved, but unavailable", target.message(), "");
       }
       print(target, VIEW);
     }
