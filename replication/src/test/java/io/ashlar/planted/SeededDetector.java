@@ -26,6 +26,7 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     CLONES("ClusterSimMain", "runClonesSeed", 20),
     FAMILIES("ClusterSimMain", "runFamiliesSeed", 20),
     TARGETS("ClusterSimMain", "runTargetsSeed", 20),
+    IDENTITY("ClusterSimMain", "runIdentitySeed", 5),
     CLUSTER("ClusterSimMain", "runSeed", 5);
 
     private final String className;

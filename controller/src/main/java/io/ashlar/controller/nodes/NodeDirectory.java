@@ -185,7 +185,8 @@ public final class NodeDirectory implements NodeLiveness {
   }
 
   private synchronized void add(NodeRecord node, long heardAtNanos) {
-    heard.put(node.id(), new Heard(node, heardAtNanos));
+    // The flush marks would outlive their volumes here.
+    heard.put(node.id(), new Heard(node.withFlushes(List.of()), heardAtNanos));
     peers.put(node.id().value(), node.replicationAddress());
     noneOrchestrated = false;
   }

@@ -143,7 +143,7 @@ final class Administrator {
     deleteNodeObject(name);
   }
 
-  private void carryOut(Action action) {
+  void carryOut(Action action) {
     timeline.note("advice_" + action.verb(), action.command());
     List<String> words = action.arguments();
     Runnable command =

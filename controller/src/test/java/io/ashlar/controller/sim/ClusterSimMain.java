@@ -136,6 +136,11 @@ public final class ClusterSimMain {
     run(seed, Preset.MIXED);
   }
 
+  static void runIdentitySeed(long seed) {
+    captureLog(false);
+    run(seed, Preset.IDENTITY);
+  }
+
   static void runExpandSeed(long seed) {
     captureLog(false);
     run(seed, Preset.EXPAND);

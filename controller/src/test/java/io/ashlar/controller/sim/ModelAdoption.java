@@ -6,6 +6,7 @@ import io.ashlar.control.v1.ClaimReport;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NodeDiskReport;
 import io.ashlar.control.v1.PoolDisk;
+import io.ashlar.controller.state.internal.RecordedDisks;
 import io.ashlar.model.Member;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.internal.DiskClass;
@@ -18,7 +19,8 @@ import java.util.stream.IntStream;
 
 /**
  * The disks of a model node's default pool, as far as adoption sees them. Outside {@link
- * AdoptionScenario} and {@link PoolClaimScenario} a node has none, and reports none.
+ * AdoptionScenario}, {@link IdentityScenario} and {@link PoolClaimScenario} a node has none, and
+ * reports none.
  */
 final class ModelAdoption {
 
@@ -27,11 +29,13 @@ final class ModelAdoption {
     final long id;
     String label;
     long lsn;
+    long openedLsn;
 
     Disk(long id, String label, long lsn) {
       this.id = id;
       this.label = label;
       this.lsn = lsn;
+      this.openedLsn = lsn;
     }
 
     Disk copy() {
@@ -62,6 +66,7 @@ final class ModelAdoption {
   private final World world;
   private final ModelNode node;
   private final Map<Long, Long> takenAtLsn = new HashMap<>();
+  private final List<Long> removed = new ArrayList<>();
   private boolean relabelling;
   private long writes;
   private boolean stopped;
@@ -106,6 +111,18 @@ final class ModelAdoption {
     sequence++;
   }
 
+  /** A new process has opened the disks. */
+  void reopened() {
+    stopped = false;
+    writes = -1;
+    own.forEach(it -> it.openedLsn = it.lsn);
+  }
+
+  boolean hasCurrentCopiesOf(RecordedDisks recorded) {
+    return attached.stream()
+        .allMatch(it -> recorded.anyDisk(it.id).filter(disk -> disk.lsn() <= it.lsn).isPresent());
+  }
+
   boolean has(ModelPool pool) {
     return !modelled || !own.isEmpty() || !pool.diskClass.equals(DiskClass.DEFAULT);
   }
@@ -133,11 +150,15 @@ final class ModelAdoption {
             .setSequence(sequence)
             .setProblemDisk(problemDisk)
             .setProblem(problem);
-    report.setStopped(stopped);
+    report.setStopped(stopped).addAllRemoved(removed);
     claim.ifPresent(report::setClaim);
     for (Disk disk : own) {
       report.addDisks(
-          PoolDisk.newBuilder().setId(disk.id).setPool(DiskClass.DEFAULT).setDurableLsn(disk.lsn));
+          PoolDisk.newBuilder()
+              .setId(disk.id)
+              .setPool(DiskClass.DEFAULT)
+              .setDurableLsn(disk.lsn)
+              .setOpenedLsn(node.machine.isPresent() ? disk.openedLsn : disk.lsn));
     }
     attached.forEach(it -> report.addForeign(it.id));
     return request.toBuilder().setDisks(report).build();
@@ -165,7 +186,9 @@ final class ModelAdoption {
       world.count("adoptions_refused");
       return AdoptReply.newBuilder().setState(AdoptReply.State.REFUSED).setReason(problem).build();
     }
-    if (!request.getDryRun() && own.isEmpty()) {
+    if (!request.getDryRun() && own.stream().noneMatch(it -> it.id == problemDisk)) {
+      own.forEach(it -> removed.add(it.id));
+      own.clear();
       relabelling = true;
       attached.getFirst().label = node.id.value();
       afterStep.run();
@@ -186,8 +209,8 @@ final class ModelAdoption {
           .filter(
               _ -> wanted.stream().anyMatch(it -> takenAtLsn.get(it.getId()) < it.getDurableLsn()));
     }
-    if (!own.isEmpty()) {
-      return Optional.of("it has its own disks");
+    if (!own.isEmpty() && !node.all().isEmpty()) {
+      return Optional.of("its own pool holds replicas");
     }
     if (world.nodes.values().stream()
         .anyMatch(it -> it.up && request.getOwnerAddress().equals(it.id + ":2"))) {
@@ -240,6 +263,8 @@ final class ModelAdoption {
     copy.writes = replica.writes;
     copy.storedBytes = replica.storedBytes;
     copy.resyncing = replica.resyncing;
+    copy.shardMissing = replica.shardMissing;
+    copy.reached = replica.reached;
     copy.snapshots.putAll(replica.snapshots);
     return copy;
   }

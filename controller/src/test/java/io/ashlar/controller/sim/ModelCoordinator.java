@@ -17,6 +17,7 @@ import io.ashlar.model.Version;
 import io.ashlar.model.internal.ComparisonProgress;
 import io.ashlar.model.internal.DivergenceRules;
 import io.ashlar.model.internal.MultiAttachRules;
+import io.ashlar.model.internal.StaleReplicaRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -197,7 +198,11 @@ final class ModelCoordinator {
     }
     List<Member> faulty =
         inSync().stream()
-            .filter(it -> reach(it).filter(replica -> !replica.shardMissing).isEmpty())
+            .filter(
+                it ->
+                    reach(it)
+                        .filter(replica -> !replica.shardMissing && !wentBack(replica))
+                        .isEmpty())
             .toList();
     if (faulty.size() == inSync().size()) {
       reload = true;
@@ -237,6 +242,15 @@ final class ModelCoordinator {
       write();
     }
     resync();
+  }
+
+  /** By the record, or by another replica that responds. */
+  private boolean wentBack(ModelReplica replica) {
+    return replica.node.machine.isPresent()
+        && (StaleReplicaRules.lacksPromise(membership.settled(), replica.promise.epoch())
+            || StaleReplicaRules.lacksWrites(membership, replica.reached, /* clean= */ true)
+            || inSyncReplicas().stream()
+                .anyMatch(it -> it.isWhole() && it.reached > replica.reached));
   }
 
   private boolean isConnected(Member member) {
@@ -372,8 +386,10 @@ final class ModelCoordinator {
     volume.growthBytes = fits ? volume.growthBytes - bytes : 0;
     volume.writes++;
     settled++;
+    node.machine.ifPresent(_ -> node.flushed.put(volume.id.value(), settled));
     for (ModelReplica replica : replicas) {
       replica.writes = volume.writes;
+      replica.reached = settled;
       if (fits && bytes > 0) {
         long added = Math.min(bytes, replica.sizeBytes - replica.storedBytes);
         replica.storedBytes += added;
@@ -436,6 +452,7 @@ final class ModelCoordinator {
       target.storedBytes = source.storedBytes;
       target.snapshots.putAll(source.snapshots);
       target.writes = source.writes;
+      target.reached = source.reached;
       target.sizeBytes = source.sizeBytes;
       target.corrupt.clear();
       target.corrupt.addAll(source.corrupt);

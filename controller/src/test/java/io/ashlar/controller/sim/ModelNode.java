@@ -53,6 +53,15 @@ final class ModelNode {
   final ModelDisks disks = new ModelDisks();
   final ModelAdoption adoption;
 
+  /** Present where a scenario exchanges state directories and disks. */
+  Optional<ModelMachine> machine = Optional.empty();
+
+  /** Of its addresses. */
+  String host;
+
+  /** By volume, what its coordinators have flushed since it started. */
+  final Map<String, Long> flushed = new TreeMap<>();
+
   long stateDirId;
   String bootId = "";
 
@@ -78,6 +87,7 @@ final class ModelNode {
     this.link = new ModelLink(world);
     this.adoption = new ModelAdoption(world, this);
     this.id = id;
+    this.host = id.value();
     this.zone = zone;
     this.capacityBytes = capacityBytes;
     this.stateDirId = world.random.nextLong();
@@ -124,15 +134,29 @@ final class ModelNode {
 
   void start() {
     up = true;
-    instance = world.random.nextLong();
-    bootId = Long.toHexString(instance);
+    newProcess();
     version = world.random.nextLong(1, Long.MAX_VALUE / 2);
     oldestBase = version;
     changedAt.clear();
   }
 
+  void newProcess() {
+    instance = world.random.nextLong();
+    bootId = Long.toHexString(instance);
+  }
+
+  long instance() {
+    return instance;
+  }
+
+  void resetState(long directoryId, io.ashlar.control.v1.StoreAge age) {
+    stateDirId = directoryId;
+    storeAge = age;
+  }
+
   void stop() {
     up = false;
+    flushed.clear();
     coordinators.clear();
     registeredWith.clear();
   }
@@ -185,7 +209,8 @@ final class ModelNode {
   }
 
   Inventory inventory(long since) {
-    boolean changesOnly = since >= oldestBase && since <= version;
+    // A machine's replicas report versions, which every write changes without an announcement.
+    boolean changesOnly = machine.isEmpty() && since >= oldestBase && since <= version;
     Stream<ModelReplica> listed =
         changesOnly
             ? changedAt.entrySet().stream()
@@ -224,8 +249,9 @@ final class ModelNode {
         pools.values().stream().filter(adoption::has).map(ModelPool::report).toList();
     try {
       if (!registeredWith.contains(controller)) {
-        World.<RegisterReply>call(
-            reply -> controller.nodes().register(registration(reports), reply));
+        RegisterReply joined =
+            World.call(reply -> controller.nodes().register(registration(reports), reply));
+        machine.ifPresent(it -> it.joined(joined.getClusterId()));
         registeredWith.add(controller);
       }
       HeartbeatRequest request =
@@ -236,6 +262,7 @@ final class ModelNode {
               .setStoreAge(storeAge)
               .setInventoryVersion(version)
               .setClockMillis(world.loop.epochMillis() + world.loop.nodeClockError.toMillis())
+              .putAllFlushed(flushed)
               .setNetwork(probePeers())
               .addAllDependencies(hungDisks())
               .addAllDependencies(disks.smartWarnings())
@@ -308,7 +335,7 @@ final class ModelNode {
     return report.build();
   }
 
-  private RegisterRequest registration(List<Pool> reports) {
+  RegisterRequest registration(List<Pool> reports) {
     return RegisterRequest.newBuilder()
         .setNodeId(id.value())
         .setStateDirId(stateDirId)
@@ -316,8 +343,9 @@ final class ModelNode {
         .setBootId(bootId)
         .putTopology(PlacementRequest.NODE, id.value())
         .addAllPools(reports)
-        .setAgentAddress(id + ":1")
-        .setReplicationAddress(id + ":2")
+        .setClusterId(machine.map(ModelMachine::cluster).orElse(""))
+        .setAgentAddress(host + ":1")
+        .setReplicationAddress(host + ":2")
         .setFeatureLevel(world.featureLevel)
         .build();
   }

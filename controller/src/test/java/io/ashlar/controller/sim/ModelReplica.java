@@ -26,6 +26,9 @@ final class ModelReplica {
   /** As {@link Truth#writes}; -1 if it holds no consistent state. */
   long writes;
 
+  /** The version of its last write; only a {@link ModelMachine} reports it. */
+  long reached;
+
   long storedBytes;
   boolean resyncing;
   boolean shardMissing;
@@ -93,7 +96,8 @@ final class ModelReplica {
         new Corruption(corrupt.size(), List.copyOf(corrupt)),
         SnapshotSpace.UNKNOWN,
         pool.diskClass,
-        needsSource);
+        needsSource,
+        node.machine.map(_ -> new ObservedReplica.Versions(reached, reached, reached, true)));
   }
 
   @Override

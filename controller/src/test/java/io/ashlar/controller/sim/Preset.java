@@ -17,6 +17,7 @@ enum Preset {
   ROLES,
   ADOPTIONS,
   DIVERGENCE,
+  IDENTITY,
   EXPAND,
   CLOUD;
 
@@ -40,6 +41,7 @@ enum Preset {
       case NETWORK -> new NetworkScenario(run)::run;
       case DIVERGENCE -> new DivergenceScenario(run)::run;
       case ADOPTIONS -> new AdoptionScenario(run)::run;
+      case IDENTITY -> new IdentityScenario(run)::run;
       case CLOUD -> new PoolClaimScenario(run)::run;
       case EXPAND -> new AutoExpandScenario(run)::run;
     };

@@ -85,7 +85,7 @@ final class SimStore {
 
   /** It lasts for as long as a pod writes. */
   private static boolean isLogProgress(String before, String after) {
-    String positions = "\"(lsn|sequence)\":\"?[0-9]+";
+    String positions = "\"(lsn|sequence)\":\"?[0-9]+|,\"flushes\":\\[[^]]*]";
     return !before.equals(after)
         && before.replaceAll(positions, "").equals(after.replaceAll(positions, ""));
   }

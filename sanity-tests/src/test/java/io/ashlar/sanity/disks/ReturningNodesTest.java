@@ -73,6 +73,10 @@ final class ReturningNodesTest {
     assertThat(advice.find()).isTrue();
     assertThat(cluster.cli(TOP, "cluster", "set-id", advice.group(1))).contains("rejoin");
     await("/status", "Node node2 is refused");
+    cluster.act("poweroff", "node2");
+    cluster.act("wipe", "node2");
+    cluster.act("start", "node2");
+    cluster.exports("node2");
     recover();
     io("node1", "read -P 1 0 4M");
   }
@@ -95,6 +99,7 @@ final class ReturningNodesTest {
     cluster.act("poweroff", "node1");
     cluster.act("rename", "node1", "node1");
     cluster.act("start", "node1");
+    cluster.exports("node1");
     await("/status", SAFE);
     io("node1", "read -P 1 0 4M");
 
@@ -104,7 +109,8 @@ final class ReturningNodesTest {
     Commands.run(60, List.of("mv", cluster.folder("node1") + "/disk", moved.toString()));
     cluster.act("wipe", "node1");
     cluster.act("start", "node1");
-    await("/status", "Node node1 has come back without", "VolumeUnavailable");
+    cluster.exports("node1");
+    await("/status", "Node node1 has come back without", "on disks that their node");
     assertThat(cluster.cli(TOP, "node", "adopt", "node1", "--on", "node2")).contains("has adopted");
     await("/status", SAFE);
     io("node1", "read -P 1 0 4M");
