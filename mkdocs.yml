@@ -7,6 +7,7 @@ hooks: [deploy/dev/lib/manual_hooks.py]
 not_in_nav: |
   /source/
   /contents.md
+  /guides/operation-manifests.md
   /guides/standby.md
   /guides/switchover.md
 validation:

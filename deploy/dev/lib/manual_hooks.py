@@ -18,7 +18,7 @@ CONTENTS = DOCS / "contents.md"
 RELATIVE_LINK = re.compile(r"(?<=\]\()(?![a-z]+:)[^)#\s]+")
 SECTIONS = {"guides": "Operate", "reference": "Look up", "internals": "Design"}
 # Released versions link to these pages. Each holds only a link to its new place.
-MOVED = {"guides/standby.md", "guides/switchover.md"}
+MOVED = {"guides/operation-manifests.md", "guides/standby.md", "guides/switchover.md"}
 
 
 def site_path(source: Path) -> str:
