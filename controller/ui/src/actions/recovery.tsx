@@ -78,17 +78,30 @@ export function ForcePromotion({ volume, warning }: { volume: Volume; warning: s
   );
 }
 
-export function AcknowledgeLoss({ volume }: { volume: Volume }) {
+export function AcknowledgeLoss({ volume, warning }: { volume: Volume; warning?: string }) {
   const run = async () => {
     await change("POST", path`/volumes/${volume.id}/acknowledge-loss`);
     return `Acknowledged the loss in ${displayName(volume)}`;
   };
   return (
     <ActionDialog title={`Acknowledge the loss in ${displayName(volume)}`} verb="Acknowledge" destructive run={run}>
+      <p>This ends the finding and the alert. A further loss is reported again.</p>
       <p>
-        This ends the finding and the alert. The lost blocks stay unreadable until they are overwritten, and a further
-        loss is reported again.
+        {warning ??
+          "Lost blocks stay unreadable until they are overwritten, and writes that only a kept replica has are discarded."}
       </p>
+    </ActionDialog>
+  );
+}
+
+export function ConfirmTime({ warning }: { warning?: string }) {
+  const run = async () => {
+    await change("POST", "/recovery/confirm-time");
+    return "Confirmed the time";
+  };
+  return (
+    <ActionDialog title="Confirm the cluster's time" verb="Confirm" destructive run={run}>
+      <p>Check the clocks of the machines first. {warning}</p>
     </ActionDialog>
   );
 }

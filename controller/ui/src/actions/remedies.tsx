@@ -9,6 +9,7 @@ import { AcknowledgeDisks, AdoptDisks, ChangeScheduling, RemoveNode, SetClusterI
 import { CancelOperation } from "./operations";
 import {
   AcknowledgeLoss,
+  ConfirmTime,
   ForceDetach,
   ForcePromotion,
   KeepReplica,
@@ -53,6 +54,8 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
       return ["Use again", async () => <ForcePromotion volume={await volume()} warning={warning} />];
     case "backup verify":
       return ["Verify backup", async () => <VerifyBackup backup={await backup()} />];
+    case "cluster confirm-time":
+      return ["Confirm the time", async () => <ConfirmTime warning={warning} />];
     case "cluster recover":
       return ["Recover volumes", async () => <RecoverRecords />];
     case "cluster set-id":
@@ -98,7 +101,7 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
         ),
       ];
     case "volume acknowledge-loss":
-      return ["Acknowledge loss", async () => <AcknowledgeLoss volume={await volume()} />];
+      return ["Acknowledge loss", async () => <AcknowledgeLoss volume={await volume()} warning={warning} />];
     case "volume delete":
       return ["Delete volume", async () => <DeleteVolume volume={await volume()} warning={warning} />];
     case "volume detach":
