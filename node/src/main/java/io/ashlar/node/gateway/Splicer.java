@@ -82,7 +82,10 @@ final class Splicer {
       if (pipe.read(rest.nioBuffer(0, left), 0, left) != left) {
         throw new IOException("short read from a pipe");
       }
-      to.writeAndFlush(rest.writerIndex(left).retain())
+      // Past the handlers, like the spliced bytes: the caller accounts for all of them.
+      to.pipeline()
+          .firstContext()
+          .writeAndFlush(rest.writerIndex(left).retain())
           .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     } finally {
       rest.release();
