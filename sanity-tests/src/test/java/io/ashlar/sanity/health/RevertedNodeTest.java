@@ -83,13 +83,13 @@ final class RevertedNodeTest {
 
     machines.act("poweroff", "node1");
     machines.act("revert", "node1", "running");
-    boot("node1");
+    machines.act("start", "node1");
     awaitStatus("ashlar volume promote alone node1");
     alone.detach("node1");
     assertThatThrownBy(() -> alone.attach("node2")).hasMessageContaining("accept the loss");
 
     cluster.cli("volume promote alone node1 --yes");
-    use(alone, "node1", "check", OLD);
+    use(alone, "node2", "check", OLD);
     cluster.awaitOk();
   }
 
