@@ -52,6 +52,7 @@ record Level5Workload(FixtureCluster cluster, FixtureWorkload workload) {
     workload.write(SUCCESSOR, 2 * BLOCK);
     cluster.release(volume);
     workload.backUp(backups, SUCCESSOR + "-full", SUCCESSOR);
+    workload.copyMissingImages("/snapshots", "name"); // of the backup, before the rewind
     cluster
         .machines()
         .cli(
