@@ -467,7 +467,8 @@ public final class NodeDirectory implements NodeLiveness {
   /** Whether the replica's node is away, and its disk is expected within the grace period. */
   @Internal
   public boolean isInTransit(Member member) {
-    return !isReachable(member.node())
+    // A Node can be deleted before its last heartbeat has timed out.
+    return (!isReachable(member.node()) || machine(member.node()).isEmpty())
         && claims.follows(member)
         && awaitedFor(member.node()).compareTo(replaceGrace) <= 0;
   }
