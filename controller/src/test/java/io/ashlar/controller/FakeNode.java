@@ -85,6 +85,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
   private final Optional<Tls> tls;
   private final Server server;
   private final FakeMover mover = new FakeMover();
+  private final FakeCatalog catalog = new FakeCatalog();
   private volatile long poolBytes = POOL_BYTES;
   private volatile int featureLevel;
 
@@ -128,6 +129,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
                     .orElse(null))
             .addService(this)
             .addService(mover)
+            .addService(catalog)
             .addService(
                 new PageCacheGrpc.PageCacheImplBase() {
                   @Override
@@ -154,6 +156,10 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
       register();
     }
     return mover;
+  }
+
+  public void enableCatalog() {
+    catalog.enabled = true;
   }
 
   public long stateDirId() {

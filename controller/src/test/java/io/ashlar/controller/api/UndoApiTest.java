@@ -25,6 +25,7 @@ final class UndoApiTest {
   static void start() throws Exception {
     cluster = new TestCluster(folder, 1, Duration.ofSeconds(20));
     var _ = cluster.node(1).enableMover(); // which also reports the current feature level
+    cluster.node(1).enableCatalog(); // a group is rewound only once the catalogs know of it
     api = new ApiClient(cluster.apiSocket());
     Eventually.await(
         () ->
