@@ -26,6 +26,7 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     CLONES("ClusterSimMain", "runClonesSeed", 20),
     FAMILIES("ClusterSimMain", "runFamiliesSeed", 20),
     TARGETS("ClusterSimMain", "runTargetsSeed", 20),
+    DIVERGENCE("ClusterSimMain", "runDivergenceSeed", 10),
     IDENTITY("ClusterSimMain", "runIdentitySeed", 5),
     CLUSTER("ClusterSimMain", "runSeed", 5);
 

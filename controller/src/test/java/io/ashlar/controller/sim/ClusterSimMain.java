@@ -141,6 +141,11 @@ public final class ClusterSimMain {
     run(seed, Preset.IDENTITY);
   }
 
+  static void runDivergenceSeed(long seed) {
+    captureLog(false);
+    run(seed, Preset.DIVERGENCE);
+  }
+
   static void runExpandSeed(long seed) {
     captureLog(false);
     run(seed, Preset.EXPAND);
