@@ -113,7 +113,13 @@ export function KeepReplica({ volume, node, warning }: { volume: Volume; node: s
     return `Repairing ${name} from its replica on ${node}`;
   };
   return (
-    <ActionDialog title={`Keep the replica of ${name} on ${node}`} verb="Keep" destructive confirmation={name} run={run}>
+    <ActionDialog
+      title={`Keep the replica of ${name} on ${node}`}
+      verb="Keep"
+      destructive
+      confirmation={name}
+      run={run}
+    >
       <p>The other replicas and their snapshots are overwritten where they differ. The volume must be detached.</p>
       <p>{warning}</p>
     </ActionDialog>

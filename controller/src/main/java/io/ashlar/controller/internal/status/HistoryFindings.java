@@ -82,7 +82,7 @@ record HistoryFindings(
         lack.readOnly()
             ? "Unless this is a rehearsal, set the target again without --read-only."
             : "Make the target reachable and writable. Its next listing records them.",
-        "ashlar target get " + lack.target());
+        "ashlar backup target get " + lack.target());
   }
 
   /** These name only the given volumes, so a tenant may see them. */
