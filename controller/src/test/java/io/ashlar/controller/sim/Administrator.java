@@ -84,6 +84,16 @@ final class Administrator {
     follow(it -> LOSSES.contains(it.kind()));
   }
 
+  /** A controller that starts days after the time was last stored does not trust its clock. */
+  void resumeExpiry() {
+    Predicate<Finding> paused = it -> it.kind() == FindingCode.EXPIRY_PAUSED;
+    if (site.get(() -> client().findings()).stream().anyMatch(paused)) {
+      follow(paused);
+      timeline.run(Duration.ofMinutes(15));
+      timeline.runUntilCalm();
+    }
+  }
+
   private void follow(Predicate<Finding> matters) {
     for (int turn = 0; ; turn++) {
       List<Finding> findings =

@@ -312,6 +312,7 @@ final class RandomScenario {
 
   private void converge() {
     timeline.runUntilCalm();
+    administrator.resumeExpiry();
     ConvergenceChecks checks = new ConvergenceChecks(world);
     checks.check(world.controllers.any());
     world.trash.checkCalm(world.controllers.any());
