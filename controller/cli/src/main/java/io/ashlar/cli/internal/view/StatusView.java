@@ -4,6 +4,7 @@ import io.ashlar.cli.internal.Program;
 import io.ashlar.cli.internal.client.generated.Capacity;
 import io.ashlar.cli.internal.client.generated.ClassCapacity;
 import io.ashlar.cli.internal.client.generated.Finding;
+import io.ashlar.cli.internal.client.generated.FindingAction;
 import io.ashlar.cli.internal.client.generated.FindingVolume;
 import io.ashlar.cli.internal.client.generated.NodeCounts;
 import io.ashlar.cli.internal.client.generated.Status;
@@ -87,14 +88,19 @@ public final class StatusView {
             .map(FindingVolume::name)
             .collect(Collectors.joining(", "));
     long more = finding.volumeCount() - VOLUMES_SHOWN;
+    // The finding's own command may be one of several choices, each with what it gives up.
+    List<FindingAction> actions = finding.actions().orElse(List.of());
+    boolean isChoice =
+        actions.stream()
+            .anyMatch(it -> it.command().equals(finding.command()) && !it.warning().isEmpty());
     return Stream.concat(
             Stream.of(
                 finding.message() + " [" + finding.code() + "]",
                 more > 0 ? volumes + " and " + more + " more" : volumes,
                 finding.remedy(),
-                commandLine(finding.command())),
-            finding.actions().orElse(List.of()).stream()
-                .filter(it -> !finding.command().startsWith("ashlar " + it.verb()))
+                isChoice ? "" : commandLine(finding.command())),
+            actions.stream()
+                .filter(it -> isChoice || !finding.command().startsWith("ashlar " + it.verb()))
                 .flatMap(it -> Stream.of(it.warning(), commandLine(it.command()))))
         .filter(line -> !line.isEmpty())
         .map(line -> "  " + Terminal.printable(line) + "\n")
