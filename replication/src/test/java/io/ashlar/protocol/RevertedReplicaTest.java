@@ -105,6 +105,20 @@ final class RevertedReplicaTest {
   }
 
   @Test
+  void theOlderOfTwoImagesIsTrustedOnceItsOriginalReturns() {
+    second.highest = OLD + 5;
+    second.watermark = OLD + 5;
+    flushed(NEW);
+    cluster.open();
+    assertThat(cluster.machine().state()).isEqualTo(CoordinatorState.SEALING);
+
+    first.highest = NEW;
+    first.loseLink();
+    cluster.passUntil(it -> it.machine().state() == CoordinatorState.SERVING);
+    assertThat(cluster.membership().inSync()).containsExactly(1L);
+  }
+
+  @Test
   void aCloseRecordsWhatWasFlushed() {
     first.highest = NEW;
     cluster.open();

@@ -31,6 +31,9 @@ public final class MemberHealth {
   /** As of its last promise on this connection; none before. */
   private long watermark;
 
+  /** A watermark that it did not hold. It may return with another disk that does. */
+  private long demanded;
+
   private boolean sealed;
   private boolean reverted;
   private boolean lostWrites;
@@ -58,7 +61,7 @@ public final class MemberHealth {
   }
 
   private void reported(boolean isClean, boolean isComplete, long pendingAttempt) {
-    clean = isClean && !lostWrites;
+    clean = isClean && !lostWrites && held() >= demanded;
     complete = isComplete;
     attempt = pendingAttempt;
   }
@@ -133,7 +136,7 @@ public final class MemberHealth {
 
   /** Whether it has, or may have, lost the tail of its log without knowing. */
   boolean lostWrites() {
-    return lostWrites || tailUnverified || reverted;
+    return lostWrites || held() < demanded || tailUnverified || reverted;
   }
 
   boolean hasStaleMarker() {
@@ -150,17 +153,21 @@ public final class MemberHealth {
    */
   public void mustHold(long watermark) {
     boolean isWrite = Version.sequence(watermark) > 0;
-    lostWrites |= isWrite && Math.max(highest, applied) < watermark;
-    clean &= !lostWrites;
+    if (isWrite && held() < watermark) {
+      demanded = Math.max(demanded, watermark);
+      clean = false;
+    }
   }
 
   /** It was made authoritative after a total power loss. */
   public void markedClean() {
+    demanded = Version.NONE;
     lostWrites = false;
     clean = true;
   }
 
   public void joinedBy(long joinAttempt) {
+    demanded = Version.NONE;
     reverted = false;
     tailUnverified = false;
     lostWrites = false;
