@@ -21,6 +21,7 @@ import io.ashlar.env.Rng;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,9 @@ public record Cluster(
     return nodes.haveSpoken() && isOfThisEra(record);
   }
 
-  boolean isOfThisEra(VolumeRecord record) {
+  /** False from a restore of the store until the record is verified. */
+  @Internal
+  public boolean isOfThisEra(VolumeRecord record) {
     return record.era() >= clock.age().era();
   }
 

@@ -15,12 +15,16 @@ public record DiskExposure(Cluster cluster, NodeId node, RecordedDisks disks) {
     this(cluster, node, cluster.nodes().disks().latest(node));
   }
 
-  /** The volumes that have no in-sync replica without the absent disks. */
+  /**
+   * The volumes that have no in-sync replica without the absent disks, or whose restored record
+   * cannot be verified without them.
+   */
   public List<VolumeRecord> needAbsent() {
     return volumes(
         volume ->
             volume.replicas().stream().anyMatch(this::mayBeOnAbsent)
-                && inSync(volume).stream().allMatch(this::isUnusable));
+                && (!cluster.isOfThisEra(volume)
+                    || inSync(volume).stream().allMatch(this::isUnusable)));
   }
 
   /** The volumes in which no other in-sync replica has what the reverted disks have lost. */
