@@ -246,6 +246,7 @@ final class Administrator {
     try {
       command.run();
     } catch (RefusedException refused) {
+      timeline.note("advice_refused", refused.getMessage());
       Violation.require(
           refused.kind() == RefusedException.Kind.IN_PROGRESS
               || refused.kind() == RefusedException.Kind.UNREACHABLE,

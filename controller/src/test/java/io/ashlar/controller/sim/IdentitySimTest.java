@@ -21,7 +21,7 @@ final class IdentitySimTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @ValueSource(longs = 21)
+  @ValueSource(longs = {21, 39, 42})
   void seedsThatFailedOncePass(long seed) {
     ClusterSimMain.run(seed, Preset.IDENTITY);
   }

@@ -97,8 +97,14 @@ final class MachineOperator {
         world.controllers.any().cluster().nodes().disks().of(from.id))) {
       return false;
     }
-    run.administrator.carryOut(adoption);
-    timeline.run(Duration.ofSeconds(40));
+    // The CLI repeats the request while the adoption is in progress.
+    int turn = 0;
+    do {
+      run.administrator.carryOut(adoption);
+      timeline.run(Duration.ofSeconds(40));
+    } while (!adopter.node.adoption.attached.isEmpty()
+        && action(Action.Verb.NODE_ADOPT).isPresent()
+        && ++turn < TURNS_MAX);
     if (adopter.node.adoption.attached.isEmpty()) {
       adopter.awaitsAdoption = false;
       world.count("disks_adopted");
@@ -205,6 +211,12 @@ final class MachineOperator {
   /** As the guide says: a replica that may be newer is given up only after the nodes are back. */
   private void recover(ModelNode changed) {
     timeline.run(Duration.ofMinutes(1));
+    // The plan says that a new store has yet to reach a volume's feature level.
+    for (int turn = 0;
+        turn < TURNS_MAX && run.site.get(() -> run.site.client().recoveryWaitsForLevel());
+        turn++) {
+      timeline.run(Duration.ofMinutes(1));
+    }
     run.site.call(() -> run.site.client().recover(Set.of()));
     List<ModelClaim> waiting =
         world.claims.stream().filter(it -> world.record(it.name).isEmpty()).toList();

@@ -196,6 +196,11 @@ public final class SimClient {
     recovery().apply(new ClusterRecovery.Scope(lostNodes, Set.of()));
   }
 
+  boolean recoveryWaitsForLevel() {
+    return recovery().plan(new ClusterRecovery.Scope(Set.of(), Set.of())).volumes().stream()
+        .anyMatch(it -> it.detail().contains("needs feature level"));
+  }
+
   void discardUnrecorded() {
     recovery()
         .plan(new ClusterRecovery.Scope(Set.of(), Set.of()))
