@@ -248,7 +248,7 @@ final class IdentityScenario {
       started.powerOn();
     }
 
-    /** A machine with a name in use has an address of its own, at which nobody calls it. */
+    /** A machine with a name in use has its own address, which no controller calls. */
     private ModelMachine rename(NodeId id) {
       ModelNode node = new ModelNode(world, id, "zone", POOL_BYTES);
       ModelMachine machine = new ModelMachine(world, node, 1);

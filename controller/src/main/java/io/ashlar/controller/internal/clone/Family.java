@@ -46,9 +46,9 @@ public record Family(VolumeRecord source, List<VolumeRecord> clones) {
   }
 
   /**
-   * The spec without the replicas that the source lacks, if it is deleted and only clones that need
-   * no more than the rest hold it. Nobody can lower the count of a deleted volume, so rebuilding
-   * them could block a drain for good.
+   * The spec without the source's missing replicas, if it is deleted and its remaining replicas
+   * suffice for its clones. The replica count of a deleted volume cannot be changed, so a rebuild
+   * could block a drain permanently.
    */
   public Optional<VolumeSpec> withoutUnneededReplicas() {
     VolumeSpec spec = source.spec();

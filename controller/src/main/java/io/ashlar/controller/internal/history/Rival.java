@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * A volume in another cluster with writes that a volume of this one does not descend from.
  *
- * @param newest its newest backup that is not discarded; empty if only a note tells of its writes
+ * @param newest its newest backup that is not discarded; empty if only a note records its writes
  */
 public record Rival(Branch branch, Optional<BackupRecord> newest) {
   public String cluster() {

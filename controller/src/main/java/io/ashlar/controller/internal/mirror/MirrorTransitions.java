@@ -14,7 +14,7 @@ final class MirrorTransitions {
     /** Tests the volumes that take writes already. It restores nothing. */
     ADMIT(Phase.PRIMARY, Phase.STANDBY, Phase.DEMOTING),
     FOLLOW(Phase.DEMOTING),
-    /** Without standbys, as after promotions by hand, the mirror begins anew. */
+    /** Without standbys, as after manual promotions, the mirror returns to NEW. */
     BEGIN_FAILOVER(Phase.CATCHING_UP, Phase.NEW),
     /** Its transition is the decision to fail over. */
     CATCH_UP(Phase.PROMOTING),

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param sequence of that process's report
  * @param stopped it reported them at its shutdown, so it wrote nothing afterwards
  * @param claimants the nodes that began to adopt them, and so may have changed their labels
- * @param absent the disks that the node started without, though nobody removed them; oldest first
+ * @param absent the disks that were missing at the node's start but never removed; oldest first
  * @param suspectStart the leader has yet to announce a start with other or older disks or state
  */
 public record RecordedDisks(
