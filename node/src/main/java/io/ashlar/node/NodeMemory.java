@@ -161,8 +161,8 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   }
 
   @Override
-  public boolean linksSegments() {
-    return Feature.SEGMENT_LINKS.enabledAt(featureLevel.getAsInt());
+  public boolean detectsLostWrites() {
+    return Feature.LOST_WRITE_DETECTION.enabledAt(featureLevel.getAsInt());
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.SegmentSummary;
 import io.ashlar.store.format.Superblock;
 import io.ashlar.store.format.SuperblockPair;
+import io.ashlar.store.internal.IndexPageSalt;
 import io.ashlar.store.map.LostNode;
 import io.ashlar.store.map.NodeReader;
 import io.ashlar.store.map.NodeWord;
@@ -251,7 +252,8 @@ public final class DiskInspection {
         bytes == null
             ? NodeReader.Finding.DAMAGED
             : NodeReader.check(
-                Format.littleEndian(bytes.slice(offset, entry.storedBytes())),
+                IndexPageSalt.remove(
+                    bytes.slice(offset, entry.storedBytes()), segments.sequence(segment)),
                 entry.replica(),
                 !entry.flag(),
                 entry.first());

@@ -26,7 +26,7 @@ public final class SimStores {
   public static final NodeBudget LINKING =
       new NodeBudget() {
         @Override
-        public boolean linksSegments() {
+        public boolean detectsLostWrites() {
           return true;
         }
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /** A cache device is lost with dirty data, so some of the disk's pages have gone back in time. */
 final class LostCacheTest {
   private static final int BLOCKS = 200;
+  private static final int ONE_BLOCK_LEAF_BYTES = 48;
 
   /** The protocol judges a replica by its highest version, so nothing below may be missing. */
   @Test
@@ -63,6 +64,28 @@ final class LostCacheTest {
         blockByVersion.subList(reached + 1, blockByVersion.size()).clear();
       }
     }
+  }
+
+  @Test
+  void anIndexPageFromAnEarlierUseOfItsSegmentIsNotBelieved() {
+    StoreFixture fixture = linking(new StoreFixture(1, 64)).format().open();
+    fixture.create("v");
+    byte[] earlier = new byte[ONE_BLOCK_LEAF_BYTES];
+    fixture.medium.read(rewriteLeaf(fixture, 1), earlier);
+
+    fixture.medium.poke(rewriteLeaf(fixture, 2), earlier);
+    fixture.reopen();
+
+    assertThat(fixture.read(fixture.replica("v"), 0, 1).isUnknown(0)).isTrue();
+  }
+
+  /** Returns the leaf's offset, which is in a new segment. */
+  private static long rewriteLeaf(StoreFixture fixture, long version) {
+    fixture.reopen();
+    fixture.write(fixture.replica("v"), 0, version);
+    fixture.store.checkpoint();
+    fixture.settle();
+    return StoreProbe.leafOffset(fixture.replica("v"), 0).orElseThrow();
   }
 
   private static StoreFixture linking(StoreFixture fixture) {

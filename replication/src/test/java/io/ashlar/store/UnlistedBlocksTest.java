@@ -20,4 +20,24 @@ final class UnlistedBlocksTest {
 
     assertThat(replica.corruptBlocks()).contains(0L).doesNotContain(39L);
   }
+
+  @Test
+  void aScrubFindsCheckpointedBlocksThatAreLostWithTheEndOfAnOpenSegment() {
+    StoreFixture fixture = new StoreFixture(1, 64);
+    ReplicaStore replica = fixture.format().open().create("v");
+    fixture.write(replica, 0, 1);
+    fixture.sync(replica);
+    byte[] earlier = new byte[StoreFixture.SEGMENT_BYTES];
+    fixture.medium.read(Format.DATA_OFFSET, earlier);
+    fixture.write(replica, 1, 2);
+    fixture.store.checkpoint();
+    fixture.settle();
+    fixture.losePower();
+
+    fixture.medium.poke(Format.DATA_OFFSET, earlier);
+    fixture.options = new StoreOptions(1, new ScrubPlan(1_000_000_000L, 64L << 20));
+    fixture.open().pass(3_000_000_000L);
+
+    assertThat(fixture.replica("v").corruptBlocks()).containsExactly(1L);
+  }
 }

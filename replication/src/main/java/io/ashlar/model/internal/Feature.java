@@ -141,8 +141,8 @@ public enum Feature {
   /** A node's record keeps its absent and reverted disks, and its state directory has its name. */
   NODE_IDENTITY(6),
 
-  /** Each foreground segment of a log names the batch before it. */
-  SEGMENT_LINKS(6),
+  /** Each foreground segment names the batch before it, and index pages are salted. */
+  LOST_WRITE_DETECTION(6),
 
   /** A node's statistics say how busy its data loops are. */
   LOOP_TIMES(6);

@@ -400,7 +400,7 @@ public final class Engine {
 
     @Override
     public Optional<LogEntry> segmentLink() {
-      if (!isForeground || !node.linksSegments()) {
+      if (!isForeground || !node.detectsLostWrites()) {
         return Optional.empty();
       }
       return Optional.of(LogEntry.segmentLink(Math.max(recoveredLsn, foreground.appliedLsn())));
@@ -426,6 +426,11 @@ public final class Engine {
   }
 
   private final class IndexLogHost extends IoHost implements IndexLog.Host {
+    @Override
+    public boolean saltsPages() {
+      return node.detectsLostWrites();
+    }
+
     @Override
     public void idle() {
       checkpointer.quiet();

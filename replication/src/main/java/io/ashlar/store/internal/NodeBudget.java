@@ -62,8 +62,8 @@ public interface NodeBudget {
     return 0;
   }
 
-  /** Whether the feature level allows segment links in the log. */
-  default boolean linksSegments() {
+  /** Whether the feature level allows segment links and salted index pages. */
+  default boolean detectsLostWrites() {
     return false;
   }
 

@@ -5,10 +5,12 @@ import static io.ashlar.store.format.Format.PAGE_BYTES;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Timers;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.CheckpointPiece;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.Superblock;
+import io.ashlar.store.internal.IndexPageSalt;
 import io.ashlar.store.map.FrozenMaps;
 import io.ashlar.store.map.MapCache;
 import io.ashlar.store.map.NodeBuffer;
@@ -49,6 +51,12 @@ public final class IndexLog {
 
     /** A writer is waiting for a free segment. */
     void spaceIsLow();
+
+    /** Whether the feature level allows an {@link IndexPageSalt}. */
+    @Internal
+    default boolean saltsPages() {
+      return false;
+    }
   }
 
   /** Receives the pieces in order, once all are written. */
@@ -226,6 +234,9 @@ public final class IndexLog {
     List<LogEntry> entries = new ArrayList<>();
     for (NodeWrite write : writes) {
       if (write.lengthBytes() > 0) {
+        if (host.saltsPages()) {
+          IndexPageSalt.add(bytes, write.offsetBytes(), segments.sequence(writer.segment()));
+        }
         entries.add(
             LogEntry.node(
                 write.replica(),

@@ -206,6 +206,7 @@ public final class SegmentWriter {
       host.spaceChanged();
     }
     page += pages;
+    shared.segments.appended(segment, lsn);
     return shared.segments.pageNumber(segment, first);
   }
 

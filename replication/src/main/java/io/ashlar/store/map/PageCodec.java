@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  * off size field     rule
- *   0    4 crc32c    over the rest of the page
+ *   0    4 crc32c    over the rest of the page; on disk, see IndexPageSalt
  *   4    4 replica   number of the replica on this disk
  *   8    8 name      bits 0-39: which one of its level, from block 0 on; bits 40-62: the snapshot whose
  *                   map it is part of; bit 63: not a leaf

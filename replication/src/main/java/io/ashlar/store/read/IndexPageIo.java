@@ -6,6 +6,7 @@ import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.store.format.Format;
+import io.ashlar.store.internal.IndexPageSalt;
 import io.ashlar.store.map.DeadNode;
 import io.ashlar.store.map.LostNode;
 import io.ashlar.store.map.NodeStore;
@@ -71,7 +72,7 @@ public final class IndexPageIo implements NodeStore {
         pages.view(),
         errno -> {
           segments.unpin(NodeWord.pageNumber(word));
-          done.done(errno == 0 ? bytes(pages, word) : null);
+          done.done(errno == 0 ? unsalted(word, bytes(pages, word)) : null);
           pages.release();
         });
   }
@@ -84,14 +85,21 @@ public final class IndexPageIo implements NodeStore {
     NodeReceiver unpinning =
         (index, bytes) -> {
           segments.unpin(NodeWord.pageNumber(words[index]));
-          receiver.node(index, bytes);
+          receiver.node(index, unsalted(words[index], bytes));
         };
     new BulkPageReader(disk, pool, words, unpinning).start(() -> !stopped);
   }
 
   @Override
   public void readNodesNow(long[] words, NodeReceiver receiver) {
-    new BulkPageReader(disk, pool, words, receiver).run();
+    NodeReceiver unsalting = (index, bytes) -> receiver.node(index, unsalted(words[index], bytes));
+    new BulkPageReader(disk, pool, words, unsalting).run();
+  }
+
+  /** Passes on the null of a read error. */
+  private ByteBuffer unsalted(long word, ByteBuffer page) {
+    int segment = segments.segmentOf(NodeWord.pageNumber(word));
+    return page == null ? null : IndexPageSalt.remove(page, segments.sequence(segment));
   }
 
   @Override

@@ -487,10 +487,24 @@ public final class Recovery {
   private void closeOpen(List<LogSegment> found) throws IOException {
     disk.syncNow();
     for (LogSegment one : found) {
-      if (one.scan != null) {
+      if (one.scan != null && reachesCheckpoint(one)) {
         close(one.segment, one.scan);
       }
     }
+  }
+
+  /** If not, the segment gets no summary, which would hide its other blocks from the scrub. */
+  private boolean reachesCheckpoint(LogSegment one) {
+    for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
+      if (segments.segmentOf(piece.pageNumber()) == one.segment
+          && piece.pageNumber() >= segments.pageNumber(one.segment, one.scan.endPage())) {
+        return false;
+      }
+    }
+    long lastLsn = record.segments().closedAt()[one.segment];
+    return record.segments().states()[one.segment] != CheckpointRecord.OPEN
+        || one.entries.stream()
+            .anyMatch(it -> it.kind() == EntryKind.BATCH && it.version() >= lastLsn);
   }
 
   private void close(int segment, SegmentScanner.Scan scan) throws IOException {

@@ -16,6 +16,7 @@ import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.Superblock;
+import io.ashlar.store.internal.IndexPageSalt;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.LostNode;
 import io.ashlar.store.map.MapCache;
@@ -278,10 +279,13 @@ public final class Scrubber {
     }
   }
 
-  private static NodeReader.Finding checkIndexPage(LogEntry entry, ByteBuffer bytes, int at) {
+  private NodeReader.Finding checkIndexPage(LogEntry entry, ByteBuffer bytes, int at) {
     ByteBuffer node = bytes.slice(at + (int) entry.count(), entry.storedBytes());
     return NodeReader.check(
-        Format.littleEndian(node), entry.replica(), !entry.flag(), entry.first());
+        IndexPageSalt.remove(node, segments.sequence(segment)),
+        entry.replica(),
+        !entry.flag(),
+        entry.first());
   }
 
   private void blockCorrupt(PlacedEntry placed) {

@@ -3,6 +3,7 @@ package io.ashlar.store.segment;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.internal.memory.NodeSizing;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.SegmentSummary;
 import io.ashlar.store.map.NodeWord;
@@ -180,7 +181,7 @@ public final class Segments {
     return liveUnits.clone();
   }
 
-  /** The LSN at which the segment was closed. */
+  /** The LSN at which the segment was closed; until then, that of its last batch. */
   public long closedAt(int segment) {
     return closedAt[segment];
   }
@@ -251,6 +252,11 @@ public final class Segments {
     excluded[segment] = false;
     cleanedAt[segment] = -1;
     return segment;
+  }
+
+  @Internal
+  public void appended(int segment, long lsn) {
+    closedAt[segment] = lsn;
   }
 
   public void closing(int segment) {
