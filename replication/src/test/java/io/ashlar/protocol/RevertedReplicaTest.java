@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
+import io.ashlar.model.MembershipRules;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
 import io.ashlar.wire.Message;
@@ -118,6 +119,25 @@ final class RevertedReplicaTest {
     first.loseLink();
     cluster.passUntil(it -> it.machine().state() == CoordinatorState.SERVING);
     assertThat(cluster.membership().inSync()).containsExactly(1L);
+  }
+
+  @Test
+  void aFenceThatReachedOnlyTheImagesHoldsWhenAnOriginalReturns() {
+    ScriptedCluster single = new ScriptedCluster(IN_SYNC);
+    single.featureLevel = FeatureLevel.SUPPORTED;
+    single.member(1).highest = OLD;
+    single.change(it -> it.withSettled(NEW));
+    single.open();
+    single.change(MembershipRules::fenced);
+    single.pass(500);
+    assertThat(single.machine().state()).isEqualTo(CoordinatorState.SEALING);
+
+    single.mayEnd = true;
+    single.member(1).highest = NEW;
+    single.member(1).loseLink();
+    single.pass(2_000);
+
+    assertThat(single.machine().state()).isEqualTo(CoordinatorState.CLOSED);
   }
 
   @Test

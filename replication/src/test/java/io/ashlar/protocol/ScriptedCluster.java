@@ -56,7 +56,7 @@ final class ScriptedCluster implements CoordinatorEffects {
   private final List<Membership> recorded = new ArrayList<>();
   private final Deque<Runnable> events = new ArrayDeque<>();
   private final Deque<Runnable> beside = new ArrayDeque<>();
-  private boolean mayEnd;
+  boolean mayEnd;
   private Optional<PeerAdvice> advice = Optional.of(PeerAdvice.NONE);
   private FailureMode mode = FailureMode.ALWAYSON;
   private VolumeView record;

@@ -53,6 +53,10 @@ final class RevertedReplicas {
                   Version.text(record.settled()),
                   Version.text(record.durable().flushed())));
     }
+    if (!reverted && health.reverted()) {
+      // A fence may have reached only the image, whose promise has left with it.
+      context.record().invalidate();
+    }
     health.setReverted(reverted);
   }
 
