@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -45,6 +46,7 @@ final class SimChecks {
   private final Map<String, Long> tags = new HashMap<>();
 
   private boolean mayDiverge;
+  private OptionalLong losingIndexPages = OptionalLong.empty();
 
   SimChecks(SimCluster cluster) {
     this.cluster = cluster;
@@ -346,13 +348,22 @@ final class SimChecks {
     return store.meta().source().isPresent() ? cluster.source().under(own) : own;
   }
 
-  private static void equal(List<Copy> copies, String when) {
+  /** While set, this replica may know that it has lost an index page, and await its repair. */
+  void expectLostIndexPages(OptionalLong replica) {
+    losingIndexPages = replica;
+  }
+
+  private boolean awaitsRepair(Copy copy, int index) {
+    return copy.run.isUnknown(index) && losingIndexPages.equals(OptionalLong.of(copy.replica));
+  }
+
+  private void equal(List<Copy> copies, String when) {
     for (int i = 1; i < copies.size(); i++) {
       compare(copies.getFirst(), copies.get(i), when);
     }
   }
 
-  private static void compare(Copy left, Copy right, String when) {
+  private void compare(Copy left, Copy right, String when) {
     BlockRun a = left.run;
     BlockRun b = right.run;
     for (int i = 0; i < a.count(); i++) {
@@ -361,7 +372,7 @@ final class SimChecks {
       boolean same =
           dataA == dataB
               && (!dataA || (a.versions()[i] == b.versions()[i] && a.crcs()[i] == b.crcs()[i]));
-      if (!same) {
+      if (!same && !awaitsRepair(left, i) && !awaitsRepair(right, i)) {
         throw new SimFailure(
             String.format(
                 "%s: block %s is %s %x at replica %s and %s %x at replica %s",

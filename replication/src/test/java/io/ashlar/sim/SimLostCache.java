@@ -7,6 +7,7 @@ import io.ashlar.store.recovery.Recovery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * A machine loses the cache device in front of its disks, and some of their pages go back in time.
@@ -24,7 +25,8 @@ final class SimLostCache {
 
   void happen(SimOperator operator) {
     List<Member> members = cluster.records().view().membership().members();
-    SimNode node = cluster.node(members.get(rng.nextInt(members.size())).node());
+    Member member = members.get(rng.nextInt(members.size()));
+    SimNode node = cluster.node(member.node());
     MachineImage older = node.image(rng);
     cluster.loadFor(rng.between(SECOND / 10, 3 * SECOND));
     cluster.events().runUntil(cluster.events().now() + 12 * SECOND);
@@ -46,12 +48,14 @@ final class SimLostCache {
     node.restore(present.withDisks(left));
     node.setReverted(true);
     cluster.damage().becomeHonest();
+    cluster.checks().expectLostIndexPages(OptionalLong.of(member.replica()));
     node.start();
     operator.attachAgain(node);
     cluster.await("healed after a cache was lost", cluster::allWell);
     cluster.loadFor(2 * SECOND);
     cluster.events().runUntil(cluster.events().now() + 20 * SECOND);
     cluster.await("healed after the scrub", cluster::allWell);
+    cluster.checks().expectLostIndexPages(OptionalLong.empty());
     cluster.dataIsThere("after a cache was lost");
   }
 
