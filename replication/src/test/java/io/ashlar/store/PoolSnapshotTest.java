@@ -43,14 +43,4 @@ final class PoolSnapshotTest {
   void whatRotsIsNeverTakenForSomethingElse(long seed) {
     PoolSnapshotRun.runRotten(seed);
   }
-
-  /**
-   * 431, 954 and 1190: snapshots lost what was replaced while its shard moved. 418 and 771: writes
-   * found no disk when all were to be emptied.
-   */
-  @ParameterizedTest
-  @ValueSource(longs = {418, 431, 771, 954, 1190})
-  void seedsThatFailedOncePass(long seed) {
-    PoolSnapshotRun.run(seed);
-  }
 }

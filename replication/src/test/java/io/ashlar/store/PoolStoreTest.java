@@ -167,6 +167,18 @@ final class PoolStoreTest {
     }
   }
 
+  @Test
+  void aNewShardFindsADiskWhileAllAreDraining() {
+    ReplicaStore replica = fixture.create("a");
+    fixture.writeShards(replica, 3, 10);
+    for (LogStore store : fixture.pool.stores()) {
+      fixture.pool.drain(store.identity().diskId(), _ -> {});
+    }
+
+    assertThat(on.write(replica, 4L * SHARD_BLOCKS, 100)).isEqualTo(OK);
+    assertThat(on.read(replica, 4L * SHARD_BLOCKS, 1).versions()).containsExactly(100);
+  }
+
   /** One block that nobody can read must not keep all others on a disk that is about to die. */
   @Test
   void aDamagedBlockIsDrainedWithTheRest() {

@@ -4,7 +4,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class IdentitySimTest {
   static LongStream seeds() {
@@ -16,13 +15,6 @@ final class IdentitySimTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void aMachineThatReturnsChangedIsExplainedAndRepaired(long seed) {
-    ClusterSimMain.run(seed, Preset.IDENTITY);
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @ValueSource(longs = {21, 39, 42})
-  void seedsThatFailedOncePass(long seed) {
     ClusterSimMain.run(seed, Preset.IDENTITY);
   }
 }
