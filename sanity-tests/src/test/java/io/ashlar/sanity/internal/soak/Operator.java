@@ -91,7 +91,7 @@ public final class Operator {
       Set<String> absent = new TreeSet<>(nodes);
       for (JsonNode node : api.get("/nodes").path("items")) {
         if (node.path("reachable").asBoolean()) {
-          absent.remove(node.path("id").asText());
+          absent.remove(node.path("name").asText());
         }
       }
       if (status.path("health").asText().equals("ok") && absent.isEmpty()) {
