@@ -33,7 +33,7 @@ final class Kube {
   private final Path dir;
 
   /** Multiplies every timeout: an emulated node is slow. */
-  private final int patience;
+  final int patience;
 
   /**
    * @param top of the source tree

@@ -12,6 +12,7 @@ import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -293,17 +293,10 @@ final class BackupProofTest extends BlockScenario {
           runs.add(site.field("/schedules/idle", "lastRunAt"));
           return runs.size() > 4;
         });
-    AtomicInteger count = new AtomicInteger();
-    await(
-        "%s snapshots".formatted(List.of(expected)),
-        () -> {
-          List<String> names = names("/snapshots?volume=idle");
-          count.set(names.size());
-          if (!List.of(expected).contains(names.size())) {
-            throw new IOException(names.toString());
-          }
-          return true;
-        });
-    return count.get();
+    return Waits.awaitValue(
+            "%s snapshots".formatted(List.of(expected)),
+            () -> names("/snapshots?volume=idle"),
+            names -> List.of(expected).contains(names.size()))
+        .size();
   }
 }

@@ -3,7 +3,7 @@ package io.ashlar.sanity.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,7 +87,7 @@ record FixtureBackups(FixtureCluster cluster, String target) {
   }
 
   void awaitTarget() throws Exception {
-    Eventually.await(() -> state("/backup-targets/" + target).equals("available"));
+    Waits.await(() -> state("/backup-targets/" + target).equals("available"));
   }
 
   List<JsonNode> list() throws Exception {
@@ -123,12 +123,12 @@ record FixtureBackups(FixtureCluster cluster, String target) {
   }
 
   void awaitApplied(String standby, JsonNode backup) throws Exception {
-    Eventually.await(
+    Waits.await(
         () -> cluster.fetch("/restores/" + standby).path("applied").equals(backup.path("id")));
   }
 
   void awaitState(String path, String wanted) throws Exception {
-    Eventually.await(() -> List.of(wanted, "failed").contains(state(path)));
+    Waits.await(() -> List.of(wanted, "failed").contains(state(path)));
     assertThat(state(path)).as("%s", cluster.fetch(path)).isEqualTo(wanted);
   }
 

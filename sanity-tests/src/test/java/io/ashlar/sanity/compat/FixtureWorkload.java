@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,8 +69,8 @@ final class FixtureWorkload {
     deleted.delete();
     cluster.request(
         "PATCH", "/volumes/attached", Map.of("parameters", Map.of("ashlar.io/compression", "lz4")));
-    Eventually.await(() -> !cluster.fetch("/nodes/node2").path("reachable").asBoolean());
-    Eventually.await(() -> cluster.complete("GET", "/volumes/deleted", Map.of()).has("code"));
+    Waits.await(() -> !cluster.fetch("/nodes/node2").path("reachable").asBoolean());
+    Waits.await(() -> cluster.complete("GET", "/volumes/deleted", Map.of()).has("code"));
     copyMissingImages("/snapshots", "name");
   }
 

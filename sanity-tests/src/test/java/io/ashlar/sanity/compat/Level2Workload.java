@@ -6,7 +6,7 @@ import static io.ashlar.sanity.compat.FixtureWorkload.SIZE;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +94,7 @@ final class Level2Workload {
                 "keep",
                 3));
     cluster.call("PUT", "/schedules/regular", schedule);
-    Eventually.await(() -> !cluster.fetch("/backups?volume=zstd").path("items").isEmpty());
+    Waits.await(() -> !cluster.fetch("/backups?volume=zstd").path("items").isEmpty());
     schedule.put("suspend", true);
     cluster.call("PUT", "/schedules/regular", schedule);
     for (JsonNode backup : backups.list()) {

@@ -7,7 +7,7 @@ import static io.ashlar.sanity.compat.FixtureWorkload.SIZE;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ record Level3Workload(FixtureCluster cluster, FixtureWorkload workload) {
 
   void populate() throws Exception {
     cluster.disk("add", "/proc/self/cwd/" + CLASS_DISK, "--size", "1G", "--class", "fast");
-    Eventually.await(() -> cluster.fetch("/nodes/" + NODE).at("/pools/1/freeBytes").asLong() > 0);
+    Waits.await(() -> cluster.fetch("/nodes/" + NODE).at("/pools/1/freeBytes").asLong() > 0);
     createDetached(
         "classed",
         Map.of(
@@ -110,7 +110,7 @@ record Level3Workload(FixtureCluster cluster, FixtureWorkload workload) {
     schedule.putAll(
         Map.of("keep", 5, "keepHourly", 4, "keepDaily", 3, "keepWeekly", 2, "keepMonthly", 1));
     cluster.call("PUT", "/schedules/drilled", schedule);
-    Eventually.await(
+    Waits.await(
         () -> {
           Thread.sleep(500); // each request starts a process
           return cluster.fetch("/drills").findValuesAsText("state").contains("passed");

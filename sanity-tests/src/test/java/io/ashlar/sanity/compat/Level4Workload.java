@@ -5,7 +5,7 @@ import static io.ashlar.sanity.compat.FixtureWorkload.SIZE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,7 @@ record Level4Workload(FixtureCluster cluster, FixtureWorkload workload) {
   static final String DEFERRED = "encrypted-deferred";
 
   void populate() throws Exception {
-    Eventually.await(() -> !cluster.fetch("/volumes/rolled-back").has("rollbackState"));
+    Waits.await(() -> !cluster.fetch("/volumes/rolled-back").has("rollbackState"));
     writeLinkedClone();
     writeEncryptedRepository();
     rewindGroup();
@@ -74,7 +74,7 @@ record Level4Workload(FixtureCluster cluster, FixtureWorkload workload) {
     cluster.release(cluster.volume(DEFERRED));
     cluster.call("PATCH", "/volumes/" + DEFERRED, Map.of("rollbackTo", DEFERRED + "-1"));
     workload.copyImage(DEFERRED + "-1", DEFERRED);
-    Eventually.await(
+    Waits.await(
         () ->
             cluster.fetch("/volumes/" + DEFERRED).path("rollbackState").asText().equals("pending"));
   }

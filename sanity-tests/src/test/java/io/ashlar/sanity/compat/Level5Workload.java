@@ -6,7 +6,7 @@ import static io.ashlar.sanity.compat.FixtureWorkload.BLOCK;
 import static io.ashlar.sanity.compat.FixtureWorkload.SIZE;
 
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,7 +57,7 @@ record Level5Workload(FixtureCluster cluster, FixtureWorkload workload) {
         cluster.tree(),
         "volume rewind successor --to successor-1 --no-safety-snapshot --yes".split(" "));
     workload.copyImage(SUCCESSOR + "-1", SUCCESSOR);
-    Eventually.await(() -> Files.exists(backups.directory().resolve("history/" + volume.id())));
+    Waits.await(() -> Files.exists(backups.directory().resolve("history/" + volume.id())));
   }
 
   /** A mirror follows only the backups of other clusters. */

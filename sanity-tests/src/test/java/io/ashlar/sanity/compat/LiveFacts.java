@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -83,12 +83,12 @@ record LiveFacts(FixtureCluster cluster, Release release) {
   /** Names, types and labels, once both daemons have served a volume. */
   Set<String> metrics() throws Exception {
     var _ = cluster.open(cluster.volume("attached"));
-    Eventually.await(() -> cluster.metrics("controller").contains("volume=\""));
+    Waits.await(() -> cluster.metrics("controller").contains("volume=\""));
     if (release.hasLevel2()) {
       awaitBackupMetrics();
     }
     if (release.hasLevel5()) {
-      Eventually.await(() -> cluster.metrics("controller").contains("ashlar_mirror_primary{"));
+      Waits.await(() -> cluster.metrics("controller").contains("ashlar_mirror_primary{"));
     }
     Set<String> facts = new TreeSet<>();
     addMetrics(facts, "controller ", cluster.metrics("controller"));
@@ -103,7 +103,7 @@ record LiveFacts(FixtureCluster cluster, Release release) {
         "PUT",
         "/schedules/active",
         Map.of("cron", "0 0 1 1 *", "target", FixtureBackups.TARGET, "volumes", List.of("zstd")));
-    Eventually.await(() -> cluster.metrics("controller").contains("schedule=\"active\""));
+    Waits.await(() -> cluster.metrics("controller").contains("schedule=\"active\""));
     cluster.complete("DELETE", "/schedules/active", Map.of());
   }
 

@@ -12,7 +12,7 @@ import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Sharing;
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,7 +103,7 @@ final class ReleasedClusterTest {
             Release.checkout(),
             work.resolve(release.toString()));
     backups = new FixtureBackups(cluster);
-    Eventually.await(
+    Waits.await(
         () ->
             cluster.fetch("/nodes/" + NODE).path("reachable").asBoolean()
                 && !cluster.fetch("/nodes/node2").path("reachable").asBoolean());
@@ -121,7 +121,7 @@ final class ReleasedClusterTest {
   @Test
   void cliListsWhatTheReleaseListed() throws Exception {
     if (release.hasLevel3()) { // the node measures its snapshots in the background
-      Eventually.await(
+      Waits.await(
           () -> {
             Thread.sleep(500);
             return cluster
@@ -156,7 +156,7 @@ final class ReleasedClusterTest {
 
   private static void assertResumed(String volume) throws Exception {
     Path device = cluster.folder(NODE).resolve("dev").resolve(cluster.volume(volume).id());
-    Eventually.await(() -> Files.exists(device)); // resumed without a CSI call
+    Waits.await(() -> Files.exists(device)); // resumed without a CSI call
     run("cmp", device, cluster.expected(volume));
   }
 
@@ -174,8 +174,7 @@ final class ReleasedClusterTest {
   @Order(1)
   @Test
   void releasedDiskGrows() throws Exception {
-    Eventually.await(
-        () -> cluster.disk("list").matches("(?s).* in-use +1\\.2 GiB [^\\n]*/disk\\b.*"));
+    Waits.await(() -> cluster.disk("list").matches("(?s).* in-use +1\\.2 GiB [^\\n]*/disk\\b.*"));
   }
 
   static Stream<String> blockVolumes() throws IOException {

@@ -8,7 +8,7 @@ import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -90,7 +90,7 @@ final class AdoptionTest {
 
   private void theOldNodeStopsAndKeepsItsDisks() throws Exception {
     cluster.act("start", "node1");
-    Eventually.await(
+    Waits.await(
         () -> log("node1").contains("cannot start: node node3 has adopted this node's disks"));
     cluster.act("poweroff", "node1");
     assertThat(inspect("disk") + inspect("disk2")).contains(single.id(), pair.id());
@@ -104,7 +104,7 @@ final class AdoptionTest {
   /** Each daemon dies once it has taken its first step. */
   private void adoptAmidKills() throws Exception {
     Future<String> command = ForkJoinPool.commonPool().submit(() -> adopt("node3", "node4"));
-    Eventually.await(() -> log("node4").contains("event=disks_adopted"));
+    Waits.await(() -> log("node4").contains("event=disks_adopted"));
     cluster.act("kill", "node4");
     cluster.act("kill", "controller");
     System.out.println(command.get());

@@ -10,7 +10,7 @@ import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Nodes;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -107,7 +107,7 @@ final class PoolGrowthTest {
               "add",
               device,
               "--socket=" + cluster.folder(NODE).resolve("state/admin.sock"));
-      Eventually.await(() -> capacity() > withoutDevice);
+      Waits.await(() -> capacity() > withoutDevice);
       long before = capacity();
 
       run("truncate", "-s", "1312M", backing);
@@ -120,7 +120,7 @@ final class PoolGrowthTest {
 
   /** Each step adds 512 MiB, of which 86% is usable. */
   private static void awaitGrowth(long before) throws Exception {
-    Eventually.await(() -> capacity() > before + 400 * MIB);
+    Waits.await(() -> capacity() > before + 400 * MIB);
   }
 
   /** As the controller reports it. */

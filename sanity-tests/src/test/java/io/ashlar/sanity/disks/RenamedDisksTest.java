@@ -10,7 +10,7 @@ import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -73,7 +73,7 @@ final class RenamedDisksTest {
     cluster.act("poweroff", NODE);
     run("env", "--chdir=" + cluster.folder(NODE), "sh", "-ec", meanwhile);
     cluster.act("start", NODE);
-    Eventually.await(() -> !disks().isEmpty());
+    Waits.await(() -> !disks().isEmpty());
   }
 
   private void io(String verb) throws Exception {

@@ -3,7 +3,7 @@ package io.ashlar.sanity.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ final class CrossLoad implements AutoCloseable {
   /** Waits for further writes. */
   void requireProgress() throws IOException, InterruptedException {
     long before = ledger.writes();
-    Eventually.await(() -> failure != null || ledger.writes() > before + 20);
+    Waits.await(() -> failure != null || ledger.writes() > before + 20);
     requireNoFailure();
   }
 

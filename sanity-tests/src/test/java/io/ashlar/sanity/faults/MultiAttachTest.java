@@ -10,7 +10,7 @@ import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Nodes;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ final class MultiAttachTest {
       load.requireProgress();
 
       cluster.cli("volume", "resize", "disk", "32M");
-      Eventually.await(() -> sizeOn("node1") == 2 * BYTES && sizeOn("node2") == 2 * BYTES);
+      Waits.await(() -> sizeOn("node1") == 2 * BYTES && sizeOn("node2") == 2 * BYTES);
       try (DirectDevice forwarding = new DirectDevice(volume.device("node2"))) {
         assertThat(forwarding.write(DirectDevice.buffer(1), 2 * ledger.blocks() - 1)).isTrue();
       }
@@ -118,7 +118,7 @@ final class MultiAttachTest {
       load.requireProgress();
       long started = System.nanoTime();
       long before = ledger.writes();
-      Eventually.await(() -> ledger.writes() > before + 3 * IOPS_LIMIT);
+      Waits.await(() -> ledger.writes() > before + 3 * IOPS_LIMIT);
       // Each write is followed by a read. A limit per node would allow twice the rate.
       assertThat(2 * (ledger.writes() - before) / Report.secondsSince(started))
           .isLessThan(1.5 * IOPS_LIMIT);

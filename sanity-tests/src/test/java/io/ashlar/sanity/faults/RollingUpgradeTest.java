@@ -13,7 +13,7 @@ import io.ashlar.sanity.compat.Release;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,7 +86,7 @@ final class RollingUpgradeTest {
     originalHolders = holders();
     assertThat(originalHolders).allMatch(holder -> holder.contains(release + "/node/target/"));
     if (from.hasLevel2()) { // the first release does not report its level
-      Eventually.await(() -> featureLevel() == from.featureLevel());
+      Waits.await(() -> featureLevel() == from.featureLevel());
     }
     startVolume("plain", "node1", Map.of());
     startVolume("encrypted", "node2", ENCRYPTED);
@@ -124,7 +124,7 @@ final class RollingUpgradeTest {
     provisionAndMove("node3", "node1");
     assertLevelStays(couldRise);
     replace("node3", current);
-    Eventually.await(() -> featureLevel() == FeatureLevel.SUPPORTED);
+    Waits.await(() -> featureLevel() == FeatureLevel.SUPPORTED);
     assertHealthy("the feature level is " + featureLevel());
     cluster.cli(current, "cluster", "rotate-ca", "--timeout", "5m");
     assertHealthy("the authority was replaced");

@@ -1,7 +1,7 @@
 package io.ashlar.sanity.faults;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.testing.Eventually.await;
+import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -7,8 +7,8 @@ import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.internal.fixture.Waits;
 import io.ashlar.testing.DeclaredRpcs;
-import io.ashlar.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,7 +80,7 @@ final class TrustTest {
     volume.unmount(unrelated);
     volume.detach(unrelated);
     try (CrossLoad load = use(first)) {
-      Eventually.await(() -> !reaches(as(unrelated)));
+      Waits.await(() -> !reaches(as(unrelated)));
       for (String method : nodeRpcs()) {
         assertThat(as(first).agentStatus(second, method)).as(method).hasValue(PERMISSION_DENIED);
       }
@@ -90,7 +90,7 @@ final class TrustTest {
       load.requireProgress();
       cluster.act("kill", second);
       cluster.exports(second);
-      Eventually.await(() -> reaches(as(first)));
+      Waits.await(() -> reaches(as(first)));
       assertThat(reaches(as(unrelated))).isFalse();
       cluster.act("start", "controller");
       load.requireProgress();
@@ -133,7 +133,7 @@ final class TrustTest {
       NodeImpostor member = as(second);
       assertThat(member.reachesReplica(first, volume.id())).isTrue();
       cluster.cli(TOP, "node", "revoke", second, "--yes");
-      Eventually.await(() -> !member.reachesReplica(first, volume.id()));
+      Waits.await(() -> !member.reachesReplica(first, volume.id()));
       load.requireProgress();
     }
     LedgerLoad.readAll(ledger, volume.device(first));

@@ -2,6 +2,7 @@ package io.ashlar.sanity.guest;
 
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 
 /**
  * An emulated machine on a {@link DevCluster}'s network, beside its machines and other guests. It
@@ -110,17 +113,14 @@ public final class Guest implements AutoCloseable {
   }
 
   private void awaitBoot() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (true) {
-      try {
-        run("true");
-        return;
-      } catch (IOException booting) {
-        if (!processes.getFirst().isAlive() || System.nanoTime() > deadline) {
-          throw new IOException(name + " did not boot:\n" + console(), booting);
-        }
-        Thread.sleep(1000);
-      }
+    try {
+      Waits.within(TIMEOUT)
+          .pollInterval(Duration.ofSeconds(1))
+          .failFast(() -> !processes.getFirst().isAlive())
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .untilAsserted(() -> run("true"));
+    } catch (ConditionTimeoutException | TerminalFailureException failed) {
+      throw new IOException(name + " did not boot:\n" + console(), failed);
     }
   }
 

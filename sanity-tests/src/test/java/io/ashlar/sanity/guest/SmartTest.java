@@ -8,7 +8,7 @@ import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,12 +42,12 @@ final class SmartTest {
       node.guest().await("[ -b /dev/nvme0n1 -a -b /dev/nvme1n1 ]");
       node.start("--disk /dev/nvme0n1 --disk /dev/nvme1n1");
 
-      Eventually.await(
+      Waits.await(
           () ->
               cluster
                   .cli(TOP, "status", "-o", "wide")
                   .contains("may fail soon: its reliability is degraded. [DiskFailing]"));
-      Eventually.await(
+      Waits.await(
           () ->
               cluster
                   .cli(TOP, "disk", "list", "--node", "node1")

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,7 +127,7 @@ final class FaultyCluster extends TestCluster {
                 "trace=" + calls,
                 "-e",
                 "inject=" + calls + ":" + fault));
-    Eventually.await(
+    Waits.await(
         () ->
             !Files.readString(Path.of("/proc/" + process + "/status")).contains("TracerPid:\t0\n"));
     return undo;

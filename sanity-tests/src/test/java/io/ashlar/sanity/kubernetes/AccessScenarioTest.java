@@ -3,12 +3,10 @@ package io.ashlar.sanity.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import io.ashlar.sanity.internal.checks.Check.Sharing;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,27 +21,17 @@ import org.junit.jupiter.api.io.TempDir;
 final class AccessScenarioTest extends KubernetesScenario {
   @TempDir Path folder;
 
-  private String shell(String script) throws Exception {
-    return Commands.run(
-        400,
-        List.of(
-            "sh",
-            "-ec",
-            "PATH=$0/bin:$PATH:$1/deploy/package; " + script,
-            System.getenv("ASHLAR_KUBERNETES_DIR"),
-            kube.top().toString()));
-  }
-
   /** Not the option --as, which a rewind has for another purpose. */
   private String asDeveloper(String command) throws Exception {
-    return shell("kubectl ashlar %s --kubeconfig %s".formatted(command, folder.resolve("dana")));
+    return withPlugin(
+        "kubectl ashlar %s --kubeconfig %s".formatted(command, folder.resolve("dana")));
   }
 
   @Test
   void aDeveloperReachesOnlyTheirNamespaceAndTheAuthorityIsReplacedUnderLoad() throws Exception {
     ensureInstalled();
     Writer other = new Writer(kube, "ledger", false).start("ashlar", "128Mi");
-    shell(
+    withPlugin(
         """
         kubectl create namespace shop
         kubectl create clusterrolebinding ashlar-developers --clusterrole ashlar-tenant --user dana
@@ -68,7 +56,7 @@ final class AccessScenarioTest extends KubernetesScenario {
               containers: [{name: c, image: "busybox:stable", command: [sleep, "3600"], volumeMounts: [{name: d, mountPath: /data}]}]
               volumes: [{name: d, persistentVolumeClaim: {claimName: data}}]
         """);
-    shell(
+    withPlugin(
         "kubectl config view --raw | sed 's/^  user:$/&\\n    as: dana/' >"
             + folder.resolve("dana"));
     inShop("echo first >/data/file; sync");
@@ -86,7 +74,7 @@ final class AccessScenarioTest extends KubernetesScenario {
     assertThat(inShop("cat /data/file")).endsWith("first");
 
     String before = kube.field("configmap/ashlar-ca", ".data");
-    assertThat(shell("kubectl ashlar cluster rotate-ca --timeout 5m")).contains("is replaced");
+    assertThat(withPlugin("kubectl ashlar cluster rotate-ca --timeout 5m")).contains("is replaced");
     assertThat(kube.field("configmap/ashlar-ca", ".data")).isNotEqualTo(before);
     assertThat(asDeveloper("volume list")).contains("shop/data");
     kube.kubectl(
@@ -99,7 +87,7 @@ final class AccessScenarioTest extends KubernetesScenario {
   }
 
   private String inShop(String command) throws Exception {
-    return shell(
+    return withPlugin(
             "kubectl -n shop rollout status deployment/app --timeout=4m; kubectl -n shop exec"
                 + " deployment/app -- sh -ec '"
                 + command

@@ -43,8 +43,8 @@ record Autoscaler(Kube kube) {
 
   private double remove(JsonNode pod) throws IOException, InterruptedException {
     String name = pod.path("name").asText();
-    kube.await(name + " is evicted", EVICTION_SECONDS, () -> isGone(pod) || evict(pod));
-    return kube.await(name + " has ended", EVICTION_SECONDS, () -> isGone(pod));
+    KubeWaits.await(kube, name + " is evicted", EVICTION_SECONDS, () -> isGone(pod) || evict(pod));
+    return KubeWaits.await(kube, name + " has ended", EVICTION_SECONDS, () -> isGone(pod));
   }
 
   private boolean isGone(JsonNode pod) throws IOException, InterruptedException {

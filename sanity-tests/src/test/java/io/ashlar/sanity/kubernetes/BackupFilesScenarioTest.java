@@ -2,12 +2,10 @@ package io.ashlar.sanity.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -151,14 +149,6 @@ final class BackupFilesScenarioTest extends KubernetesScenario {
   }
 
   private String shell(String format, Object... values) throws Exception {
-    return Commands.run(
-            400,
-            List.of(
-                "sh",
-                "-ec",
-                "PATH=$0/bin:$PATH:$1/deploy/package; " + format.formatted(values),
-                System.getenv("ASHLAR_KUBERNETES_DIR"),
-                kube.top().toString()))
-        .strip();
+    return withPlugin(format.formatted(values));
   }
 }

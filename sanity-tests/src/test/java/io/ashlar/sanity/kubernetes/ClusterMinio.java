@@ -45,7 +45,8 @@ final class ClusterMinio {
             .redirectOutput(dir.resolve("log").toFile())
             .start();
     for (String bucket : buckets) {
-      kube.await(
+      KubeWaits.await(
+          kube,
           "MinIO has the bucket " + bucket,
           120,
           () -> !client("mb", "--ignore-existing", "s3/" + bucket).isEmpty());

@@ -169,7 +169,8 @@ final class ClusterRebuildTest extends KubernetesScenario {
   }
 
   private void assertRestored(Database database, List<String> rows) throws Exception {
-    kube.await(
+    KubeWaits.await(
+        kube,
         database.name() + " commits again",
         CLUSTER_SECONDS,
         () -> committed(database).size() > rows.size() + 20);

@@ -80,7 +80,8 @@ final class FluxResourcesTest extends FluxScenario {
         spec: {requestedAt: "%s", rewind: {claims: [data, log], to: good}}
         """
             .formatted(Instant.now().truncatedTo(ChronoUnit.SECONDS)));
-    kube.await(
+    KubeWaits.await(
+        kube,
         "the rewind stops the pod",
         120,
         () -> !field(pod, ".metadata.deletionTimestamp").isEmpty());

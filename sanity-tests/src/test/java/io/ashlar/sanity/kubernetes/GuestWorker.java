@@ -29,7 +29,7 @@ record GuestWorker(Kube kube) {
   /** Does nothing if it is on. */
   void powerOn() throws Exception {
     kube.machine("start", NAME);
-    kube.await("the guest has booted", BOOT_SECONDS, () -> !bootId().isEmpty());
+    KubeWaits.await(kube, "the guest has booted", BOOT_SECONDS, () -> !bootId().isEmpty());
   }
 
   /**
@@ -39,7 +39,8 @@ record GuestWorker(Kube kube) {
   void copyStartUpCache() throws Exception {
     Path caches = kube.onNode("worker1", "/var/lib/ashlar/cache");
     Path copy = kube.onNode(NAME, "/cache");
-    kube.await(
+    KubeWaits.await(
+        kube,
         "worker1 has recorded its cache",
         BOOT_SECONDS,
         () ->
@@ -82,7 +83,7 @@ record GuestWorker(Kube kube) {
     run(
         "systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1 systemctl "
             + (graceful ? "reboot" : "start reboot.target --job-mode=replace-irreversibly"));
-    kube.await("the guest has rebooted", BOOT_SECONDS, () -> !bootId().equals(before));
+    KubeWaits.await(kube, "the guest has rebooted", BOOT_SECONDS, () -> !bootId().equals(before));
     String shutdown = console().substring(shown).replaceAll("\\x1b\\[[0-9;]*m", "");
     assertThat(shutdown)
         .as("LVM waited for a device")

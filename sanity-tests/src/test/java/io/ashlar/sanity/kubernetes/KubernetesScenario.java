@@ -4,6 +4,7 @@ import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
 
 import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.internal.fixture.Checkout;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +47,7 @@ abstract class KubernetesScenario {
 
   /** Generous, and no measure of speed. Returns the seconds that it took. */
   final double await(String what, Callable<Boolean> condition) throws Exception {
-    return kube.await(what, SETTLE.toSeconds(), condition);
+    return KubeWaits.await(kube, what, SETTLE.toSeconds(), condition);
   }
 
   final void awaitState(String volume, String state) throws Exception {
@@ -85,6 +86,12 @@ abstract class KubernetesScenario {
                 Stream.of("exec", leader(), "-c", "controller", "--", "ashlar"),
                 Stream.of(arguments))
             .toArray(String[]::new));
+  }
+
+  /** Runs a script on the host, where kubectl has Ashlar's plugin. */
+  final String withPlugin(String script) throws Exception {
+    return Checkout.shell(
+        "PATH=$ASHLAR_KUBERNETES_DIR/bin:$PATH:%s/deploy/package; %s", kube.top(), script);
   }
 
   final boolean isReady(String node) throws Exception {

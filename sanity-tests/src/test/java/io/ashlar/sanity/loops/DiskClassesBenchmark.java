@@ -12,7 +12,7 @@ import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ final class DiskClassesBenchmark {
             .redirectErrorStream(true)
             .redirectOutput(work.resolve("slow.log").toFile())
             .start();
-    Eventually.await(() -> Files.size(slow) > 0);
+    Waits.await(() -> Files.size(slow) > 0);
     cluster =
         TestCluster.start(
             1,
@@ -77,7 +77,7 @@ final class DiskClassesBenchmark {
             "--disk=" + slow,
             "--node-flag",
             "--disk-class=fast:path=.*/node1/disk");
-    Eventually.await(() -> cluster.metric(NODE, "ashlar_pool_bytes", "fast").orElse(0) > 0);
+    Waits.await(() -> cluster.metric(NODE, "ashlar_pool_bytes", "fast").orElse(0) > 0);
   }
 
   @AfterEach

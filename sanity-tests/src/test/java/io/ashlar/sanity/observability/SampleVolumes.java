@@ -3,7 +3,7 @@ package io.ashlar.sanity.observability;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ record SampleVolumes(DevCluster cluster) {
    * Claims are recorded only at the newest feature level, which a new cluster reaches in seconds.
    */
   static SampleVolumes on(DevCluster cluster) throws Exception {
-    Eventually.await(
+    Waits.await(
         () ->
             cluster
                 .exec("controller", "curl", "-s", "http://10.77.0.100:7432/metrics")

@@ -1,14 +1,13 @@
 package io.ashlar.sanity.operator;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.compat.Release;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,8 +44,8 @@ final class DivergedReplicasTest {
       cluster.upgrade(machine, TOP);
     }
     useCli(TOP);
-    Shell node1 = shell("node1");
-    Eventually.await(() -> status().contains("differ in 2048 blocks"));
+    Shell node1 = Shell.on(cluster, "node1", work);
+    Waits.await(() -> status().contains("differ in 2048 blocks"));
     assertThat(status)
         .contains("Keeping the replica on node1 discards", "--keep node1")
         .doesNotContain("Data is safe");
@@ -66,7 +65,7 @@ final class DivergedReplicasTest {
 
   /** node1 returns with an earlier copy of its disk while node2 reboots, and a pod starts. */
   private void diverge() throws Exception {
-    Shell node1 = shell("node1");
+    Shell node1 = Shell.on(cluster, "node1", work);
     node1.run(
         "cd %s; for f in old new later; do head -c 8M /dev/urandom >$f; done; truncate -s 8M zeros"
             .formatted(work));
@@ -83,7 +82,7 @@ final class DivergedReplicasTest {
     start("node1");
     write("later", 8);
     start("node2");
-    Eventually.await(() -> status().contains("Data is safe"));
+    Waits.await(() -> status().contains("Data is safe"));
   }
 
   private void start(String node) throws Exception {
@@ -92,12 +91,12 @@ final class DivergedReplicasTest {
   }
 
   private String status() throws Exception {
-    status = shell("node1").run("ashlar status");
+    status = Shell.on(cluster, "node1", work).run("ashlar status");
     return status;
   }
 
   private void write(String file, int offsetMebibytes) throws Exception {
-    shell("node1")
+    Shell.on(cluster, "node1", work)
         .run(
             ("ashlar volume mount data device; dd if=%s of=device bs=1M seek=%d oflag=direct"
                     + " conv=notrunc,fsync status=none; ashlar volume unmount data")
@@ -106,7 +105,7 @@ final class DivergedReplicasTest {
 
   /** A mount reads from its own node's replica, except under load. */
   private String read(String node, String volume) throws Exception {
-    return shell(node)
+    return Shell.on(cluster, node, work)
         .run(
             ("ashlar volume mount %1$s device >/dev/null 2>&1; dd if=device bs=64K count=256"
                     + " iflag=direct status=none | sha256sum; ashlar volume unmount %1$s"
@@ -115,23 +114,11 @@ final class DivergedReplicasTest {
   }
 
   private String digestOf(String files) throws Exception {
-    return shell("node1").run("cd %s; cat %s | sha256sum".formatted(work, files));
+    return Shell.on(cluster, "node1", work).run("cd %s; cat %s | sha256sum".formatted(work, files));
   }
 
   private void useCli(Path tree) throws Exception {
     Files.deleteIfExists(work.resolve("ashlar"));
     Files.createSymbolicLink(work.resolve("ashlar"), tree.resolve("deploy/launch"));
-  }
-
-  private Shell shell(String node) {
-    return new Shell(
-        cluster.execCommand(
-            node,
-            List.of(
-                "env",
-                "--chdir=" + cluster.folder(node),
-                "PATH=" + work + ":" + System.getenv("PATH"),
-                "ASHLAR_API=unix://" + cluster.apiSocket(),
-                "CSI_ENDPOINT=unix://" + cluster.socket(node))));
   }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.sanity.operator;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.locate;
-import static io.ashlar.testing.Eventually.await;
+import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;

@@ -1,8 +1,7 @@
 package io.ashlar.sanity.operator;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Checkout.shell;
-import static io.ashlar.testing.Eventually.await;
+import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
@@ -11,7 +10,6 @@ import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -39,20 +37,8 @@ final class OperatorCommandsTest {
   @BeforeAll
   static void start() throws Exception {
     Files.createSymbolicLink(work.resolve("ashlar"), TOP.resolve("deploy/launch"));
-    node1 = shell("node1");
-    node2 = shell("node2");
-  }
-
-  private static Shell shell(String node) {
-    return new Shell(
-        cluster.execCommand(
-            node,
-            List.of(
-                "env",
-                "--chdir=" + cluster.folder(node),
-                "PATH=" + work + ":" + System.getenv("PATH"),
-                "ASHLAR_API=unix://" + cluster.apiSocket(),
-                "CSI_ENDPOINT=unix://" + cluster.socket(node))));
+    node1 = Shell.on(cluster, "node1", work);
+    node2 = Shell.on(cluster, "node2", work);
   }
 
   @Test

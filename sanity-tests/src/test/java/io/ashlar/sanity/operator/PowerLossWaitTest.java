@@ -1,13 +1,12 @@
 package io.ashlar.sanity.operator;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.testing.Eventually;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,26 +23,14 @@ final class PowerLossWaitTest {
   @TempDir private Path work;
   private TestCluster cluster;
 
-  private Shell shell(String node) {
-    return new Shell(
-        cluster.execCommand(
-            node,
-            List.of(
-                "env",
-                "--chdir=" + cluster.folder(node),
-                "PATH=" + work + ":" + System.getenv("PATH"),
-                "ASHLAR_API=unix://" + cluster.apiSocket(),
-                "CSI_ENDPOINT=unix://" + cluster.socket(node))));
-  }
-
   @Test
   void theWaitIsExplainedAndTheAdvisedCommandEndsIt() throws Exception {
     Files.createSymbolicLink(work.resolve("ashlar"), TOP.resolve("deploy/launch"));
     cluster = TestCluster.start(3);
-    Shell node1 = shell("node1");
+    Shell node1 = Shell.on(cluster, "node1", work);
     fill(node1, "stays");
-    fill(shell("node3"), "moves");
-    fill(shell("node3"), "rests");
+    fill(Shell.on(cluster, "node3", work), "moves");
+    fill(Shell.on(cluster, "node3", work), "rests");
     // The controller goes first, so that no replica is evicted between the power-offs.
     for (String machine : List.of("controller", "node1", "node2", "node3")) {
       cluster.act("poweroff", machine);
@@ -53,7 +40,7 @@ final class PowerLossWaitTest {
     cluster.act("start", "node2");
 
     // Attached: the node resumes the volume, and the wait runs before any mount.
-    Eventually.await(
+    Waits.await(
         () -> {
           // Exit code 4: the controller is still starting.
           String status = node1.run("ashlar status || [ $? = 4 ]");
@@ -72,7 +59,7 @@ final class PowerLossWaitTest {
     assertThat(node1.fails(1, "ashlar volume stop-waiting moves --yes"))
         .contains("attached to node node3", "--force");
     node1.run("ashlar volume detach moves --force; ashlar volume detach rests --force");
-    mountAsAdvised(shell("node2"), "moves");
+    mountAsAdvised(Shell.on(cluster, "node2", work), "moves");
 
     // Detached: the wait has not started, and is ended in advance.
     assertThat(node1.run("ashlar status"))
@@ -83,7 +70,7 @@ final class PowerLossWaitTest {
     assertThat(node1.run("ashlar status")).doesNotContain("lost power");
 
     cluster.act("start", "node3");
-    Eventually.await(() -> cluster.cli(TOP, "status").contains("Data is safe"));
+    Waits.await(() -> cluster.cli(TOP, "status").contains("Data is safe"));
   }
 
   private static void fill(Shell node, String volume) throws Exception {

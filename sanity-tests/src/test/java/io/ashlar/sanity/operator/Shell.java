@@ -1,13 +1,28 @@
 package io.ashlar.sanity.operator;
 
 import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.internal.fixture.TestCluster;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Runs shell commands behind a prefix that selects the machine and the environment. */
 record Shell(List<String> prefix) {
   private static final long TIMEOUT_SECONDS = 180;
+
+  /** On a node, with the programs in this directory, and the sockets of the API and of CSI. */
+  static Shell on(TestCluster cluster, String node, Path programs) {
+    return new Shell(
+        cluster.execCommand(
+            node,
+            List.of(
+                "env",
+                "--chdir=" + cluster.folder(node),
+                "PATH=" + programs + ":" + System.getenv("PATH"),
+                "ASHLAR_API=unix://" + cluster.apiSocket(),
+                "CSI_ENDPOINT=unix://" + cluster.socket(node))));
+  }
 
   /** Returns both output streams. */
   String run(String script) throws IOException, InterruptedException {
