@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
+import io.ashlar.sanity.internal.fixture.Checkout;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,7 +45,7 @@ final class RefusedReleaseTest {
     registry.createContext("/", RefusedReleaseTest::respond);
     registry.start();
     String prefix = "localhost:" + registry.getAddress().getPort() + "/storage";
-    String top = Inputs.path("top").toString();
+    String top = Checkout.TOP.toString();
     List<String> release =
         List.of("bash", "-ec", RELEASE_EMPTY_IMAGES, top, packages.toString(), prefix);
     try {
