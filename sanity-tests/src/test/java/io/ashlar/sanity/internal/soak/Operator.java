@@ -207,7 +207,10 @@ public final class Operator {
 
   private void confirmAndRun(List<String> words) throws IOException, InterruptedException {
     try {
-      cluster.cli(top, words.toArray(String[]::new));
+      if (cluster.cli(top, words.toArray(String[]::new)).contains("Add --yes --wait")) {
+        words.addAll(List.of("--yes", "--wait"));
+        confirmAndRun(words);
+      }
     } catch (IOException failed) {
       if (words.contains("--yes") || !failed.getMessage().contains("--yes")) {
         throw failed;
