@@ -43,6 +43,51 @@ final class LostCacheTest {
   }
 
   @Test
+  void aReplicaOnSeveralDisksThatPassesForClosedHasEveryWrite() {
+    int whole = 0;
+    int incomplete = 0;
+    for (long seed = 1; seed <= 5 * Long.getLong("sim.seeds", 12); seed++) {
+      PoolFixture fixture = new PoolFixture(seed, 2, 48);
+      List<Integer> blockByVersion = closeAndLoseOneCache(fixture);
+      ReplicaStore replica;
+      try {
+        replica = fixture.tryOpen(fixture.mediums).replica("v");
+      } catch (IOException refusal) {
+        assertThat(refusal).isInstanceOf(StoreOpenException.class);
+        continue;
+      }
+      if (replica.meta().incomplete().isPresent()) {
+        incomplete++;
+      } else {
+        assertVersions(fixture.on.read(replica, 0, BLOCKS), blockByVersion, seed);
+        whole++;
+      }
+    }
+    assertThat(List.of(whole, incomplete)).allMatch(count -> count > 3);
+  }
+
+  private static List<Integer> closeAndLoseOneCache(PoolFixture fixture) {
+    StoreFixture on = linking(fixture.on);
+    fixture.acceptsStale = false;
+    ReplicaStore replica = fixture.open().create("v");
+    on.persist(replica, replica.meta().running("boot"));
+    List<Integer> blockByVersion = new ArrayList<>(List.of(-1));
+    SimMedium older = null;
+    for (int count : List.of(on.rng.nextInt(300), 1 + on.rng.nextInt(60))) {
+      older = fixture.mediums.getFirst().copy();
+      for (int i = 0; i < count; i++) {
+        writeOne(on, replica, blockByVersion);
+      }
+      on.sync(replica);
+    }
+    long last = blockByVersion.size() - 1L;
+    on.persist(replica, replica.meta().closedAt(last, last));
+    fixture.losePower();
+    fixture.mediums.set(0, fixture.mediums.getFirst().withoutCache(older, on.rng));
+    return blockByVersion;
+  }
+
+  @Test
   void aPowerLossNeverRefusesTheDiskAndLeavesAPrefix() {
     for (long seed = 1; seed <= 4 * Long.getLong("sim.seeds", 12); seed++) {
       StoreFixture fixture = linking(new StoreFixture(seed, 64).varied()).format().open();
@@ -53,7 +98,7 @@ final class LostCacheTest {
         long synced = blockByVersion.size() - 1L;
         fixture.disk.delaySyncs(1_000_000_000);
         for (int i = 0; i < 40; i++) {
-          writeOne(fixture, blockByVersion);
+          writeOne(fixture, fixture.replica("v"), blockByVersion);
         }
         fixture.losePower();
         fixture.open();
@@ -95,7 +140,7 @@ final class LostCacheTest {
 
   private static void write(StoreFixture fixture, List<Integer> blockByVersion, int count) {
     for (int i = 0; i < count; i++) {
-      writeOne(fixture, blockByVersion);
+      writeOne(fixture, fixture.replica("v"), blockByVersion);
       if (fixture.rng.oneIn(200)) {
         fixture.reopen();
       } else if (fixture.rng.oneIn(10)) {
@@ -105,9 +150,10 @@ final class LostCacheTest {
     fixture.sync(fixture.replica("v"));
   }
 
-  private static void writeOne(StoreFixture fixture, List<Integer> blockByVersion) {
+  private static void writeOne(
+      StoreFixture fixture, ReplicaStore replica, List<Integer> blockByVersion) {
     int block = fixture.rng.nextInt(BLOCKS);
-    assertThat(fixture.write(fixture.replica("v"), block, blockByVersion.size()))
+    assertThat(fixture.write(replica, block, blockByVersion.size()))
         .isEqualTo(ReplicaStore.Result.OK);
     blockByVersion.add(block);
   }
@@ -115,7 +161,10 @@ final class LostCacheTest {
   private static void assertPrefix(StoreFixture fixture, List<Integer> blockByVersion, long seed) {
     ReplicaStore replica = fixture.replica("v");
     List<Integer> prefix = blockByVersion.subList(0, (int) replica.highestVersion() + 1);
-    BlockRun found = fixture.read(replica, 0, BLOCKS);
+    assertVersions(fixture.read(replica, 0, BLOCKS), prefix, seed);
+  }
+
+  private static void assertVersions(BlockRun found, List<Integer> prefix, long seed) {
     for (int block = 0; block < BLOCKS; block++) {
       if (!found.isUnknown(block)) {
         assertThat(found.versions()[block])

@@ -4,10 +4,13 @@ import static io.ashlar.store.ReplicaStore.Result.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaMeta.Promise;
+import io.ashlar.sim.SimMedium;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -106,6 +109,53 @@ final class PoolOpeningTest {
     assertThat(replica.meta().closed()).isTrue();
     assertThat(replica.meta().unclean()).isFalse();
     assertThat(on.read(replica, 0, 1).versions()).containsExactly(10);
+  }
+
+  @Test
+  void oneDiskThatGoesBackBeforeACloseLeavesTheReplicaIncomplete() {
+    assertThat(revertOneDiskAfter(it -> it.closedAt(22, 22)).incomplete()).isPresent();
+  }
+
+  @Test
+  void oneDiskThatGoesBackBeforeAShutdownLeavesTheReplicaUnclean() {
+    assertThat(revertOneDiskAfter(ReplicaMeta::parked).unclean()).isTrue();
+  }
+
+  /** The disk loses its last write, and another one keeps the replica's highest version. */
+  private ReplicaMeta revertOneDiskAfter(UnaryOperator<ReplicaMeta> ending) {
+    ReplicaStore replica = inUse(fixture);
+    int disk = fixture.diskOf(replica, 0);
+    SimMedium earlier = fixture.mediums.get(disk).copy();
+    fixture.writeShards(replica, 3, 20);
+    on.sync(replica);
+    on.persist(replica, ending.apply(replica.meta()));
+    fixture.losePower();
+    fixture.mediums.set(disk, earlier);
+    return fixture.open().replica("a").meta();
+  }
+
+  @Test
+  void aPowerLossDuringACloseIsNoReversion() {
+    for (int steps = 0; steps < 60; steps++) {
+      PoolFixture its = new PoolFixture(steps, 3, 24).open();
+      ReplicaStore replica = inUse(its);
+      replica.persistMeta(replica.meta().closedAt(12, 12), _ -> {});
+      for (int i = 0; i < steps; i++) {
+        its.on.step();
+      }
+      its.losePower();
+
+      assertThat(its.open().replica("a").meta().incomplete()).as("after %d steps", steps).isEmpty();
+    }
+  }
+
+  private static ReplicaStore inUse(PoolFixture its) {
+    its.acceptsStale = false;
+    ReplicaStore replica = its.create("a");
+    its.on.persist(replica, replica.meta().running("boot"));
+    its.writeShards(replica, 3, 10);
+    its.on.sync(replica);
+    return replica;
   }
 
   @Test

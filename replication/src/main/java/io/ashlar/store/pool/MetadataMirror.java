@@ -76,6 +76,10 @@ final class MetadataMirror {
 
   /** Persists the protocol's metadata. The pool keeps control of the shard table. */
   void persist(ReplicaMeta next, Callback done) {
+    if (next.closed() && !durable.closed() && parts.size() > 1) {
+      // A close on one disk then proves what the others must have; see RevertedParts.
+      change(old -> old.withProgress(next.watermark(), next.durableVersion()), _ -> {});
+    }
     change(
         old -> {
           Optional<Incomplete> before = old.incomplete();

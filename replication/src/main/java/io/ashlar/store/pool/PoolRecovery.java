@@ -53,6 +53,7 @@ final class PoolRecovery {
     mergeProgressAndTrust(stayed);
     Optional<Incomplete> marker = meta.incomplete();
     limitDurableVersion();
+    meta = new RevertedParts(parts, stayed).judge(meta);
     meta =
         pool.roster().acceptsStaleDisks()
             ? StaleParts.cleared(meta)
