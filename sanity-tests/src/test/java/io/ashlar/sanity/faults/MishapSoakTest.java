@@ -141,7 +141,7 @@ final class MishapSoakTest {
     AtomicBoolean repairing = new AtomicBoolean(true);
     List<FutureTask<Void>> starts =
         forEachPod(pod -> pod.run(calm.isEmpty() ? NODES : calm, repairing::get));
-    Operator operator = new Operator(api, Release.checkout(), this::declareLoss);
+    Operator operator = new Operator(api, Release.checkout(), pods, this::declareLoss);
     try {
       Thread.sleep(unattended);
       if (strike.isPresent()) {
@@ -192,7 +192,7 @@ final class MishapSoakTest {
       cluster.act("image", machine, Mishap.earlierImage(machine));
       cluster.act("start", machine);
     }
-    new Operator(api, Release.checkout(), _ -> {}).repair(NODES);
+    new Operator(api, Release.checkout(), pods, _ -> {}).repair(NODES);
   }
 
   /** Some pods keep running. */
@@ -201,7 +201,7 @@ final class MishapSoakTest {
     require(
         pod -> {
           BooleanSupplier goesOn = beforeTimeout();
-          return pod.run(NODES, goesOn) && (!ending.contains(pod) || pod.stop(NODES, goesOn));
+          return pod.run(NODES, goesOn) && (!ending.contains(pod) || pod.stop(goesOn));
         });
   }
 

@@ -37,6 +37,7 @@ public final class Operator {
   private final DevCluster cluster;
   private final Path top;
   private final Consumer<String> declareLoss;
+  private final List<RestartingPod> pods;
   private final Map<String, Instant> firstSeen = new HashMap<>();
   private final Map<String, Instant> lastDone = new HashMap<>();
   private final Set<String> deleted = new TreeSet<>();
@@ -44,7 +45,9 @@ public final class Operator {
   /**
    * @param declareLoss is told the ID of a volume before advice that gives up some of its data
    */
-  public Operator(RetryingApi api, Path top, Consumer<String> declareLoss) {
+  public Operator(
+      RetryingApi api, Path top, List<RestartingPod> pods, Consumer<String> declareLoss) {
+    this.pods = pods;
     this.api = api;
     this.cluster = api.cluster();
     this.top = top;
@@ -202,6 +205,20 @@ public final class Operator {
     } catch (
         IOException refused) { // the cause may have ended since; otherwise the repair times out
       api.faults().note("The advice was refused: " + refused.getMessage());
+      if (refused.getMessage().matches("(?s).*: (detach|unpublish) it.*")) {
+        stopPodOf(words.get(2));
+      }
+    }
+  }
+
+  /** The operator repeats the refused step later. */
+  private void stopPodOf(String volumeId) throws InterruptedException {
+    Instant end = Instant.now().plus(REPEAT_AFTER);
+    for (RestartingPod pod : pods) {
+      if (pod.volumeId().equals(volumeId)) {
+        api.faults().note("ADVICE: the pod of " + pod.name + " is stopped");
+        var _ = pod.stop(() -> Instant.now().isBefore(end));
+      }
     }
   }
 

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A pod that checks all of its volume, writes and flushes. After any error it starts again, as
- * Kubernetes would have it. One thread at a time.
+ * Kubernetes would have it. Another thread may stop it between two attempts.
  */
 public final class RestartingPod {
   private static final int BLOCKS = 512;
@@ -40,8 +40,8 @@ public final class RestartingPod {
   private final Set<String> abandoned = new TreeSet<>();
 
   private Optional<String> node = Optional.empty();
-  private boolean staged;
-  private String lastError = "";
+  private volatile boolean staged;
+  private volatile String lastError = "";
 
   /**
    * @param replicas besides the first
@@ -88,8 +88,8 @@ public final class RestartingPod {
         });
   }
 
-  public boolean stop(List<String> nodes, BooleanSupplier goesOn) throws InterruptedException {
-    return retry(goesOn, () -> release(nodes));
+  public boolean stop(BooleanSupplier goesOn) throws InterruptedException {
+    return retry(goesOn, () -> release(node.stream().toList()));
   }
 
   public String lastError() {
@@ -103,7 +103,9 @@ public final class RestartingPod {
   private boolean retry(BooleanSupplier goesOn, Step step) throws InterruptedException {
     while (goesOn.getAsBoolean()) {
       try {
-        step.run();
+        synchronized (this) {
+          step.run();
+        }
         return true;
       } catch (IOException | StatusRuntimeException failed) {
         if (!lastError.equals(failed.toString())) {
