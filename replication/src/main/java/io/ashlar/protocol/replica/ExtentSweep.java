@@ -110,17 +110,23 @@ final class ExtentSweep {
     if (transfer.isGranted() && listed.isEmpty() && !listing && listedEnd < ChangedExtents.END) {
       listing = true;
       base = baseAt(listedEnd);
-      new SourceQuery<>(
-              transfer,
-              listedEnd,
-              Sweep.Changes.class,
-              id ->
-                  new Sweep.ListChanges(id, context.status().promise(), base.version(), listedEnd),
-              (_, changes) ->
-                  transfer.afterStream(
-                      changes.highest(), () -> listOwn(own -> findHoles(changes, own))))
-          .send();
+      listSource(
+          base.version(),
+          listedEnd,
+          changes ->
+              transfer.afterStream(
+                  changes.highest(), () -> listOwn(own -> findHoles(changes, own))));
     }
+  }
+
+  private void listSource(long above, long fromExtent, Consumer<Sweep.Changes> then) {
+    new SourceQuery<>(
+            transfer,
+            fromExtent,
+            Sweep.Changes.class,
+            id -> new Sweep.ListChanges(id, context.status().promise(), above, fromExtent),
+            (_, changes) -> then.accept(changes))
+        .send();
   }
 
   private boolean mayCopy() {
@@ -165,7 +171,7 @@ final class ExtentSweep {
     ChangedExtents missing =
         changes.page().endingAt(base.end()).merge(own, ExtentSweep::missingHole);
     if (missing.ranges().isEmpty()) {
-      enqueue(changes, own, missing.end());
+      findErased(changes, own.endingAt(missing.end()));
     } else if (store.snapshots().isEmpty()) {
       applyHoles(changes, missing);
     } else {
@@ -188,7 +194,8 @@ final class ExtentSweep {
     }
 
     // The trims have freed stale blocks or passed them to snapshots, so the target lists again.
-    Consumer<Void> listAgain = _ -> listOwn(after -> enqueue(changes, after, missing.end()));
+    Consumer<Void> listAgain =
+        _ -> listOwn(after -> findErased(changes, after.endingAt(missing.end())));
     transfer.apply(trims, result -> transfer.ifOk(listAgain).accept(result, null));
   }
 
@@ -197,11 +204,39 @@ final class ExtentSweep {
     return isHole && (own == null || own.version() < theirs.version()) ? theirs : null;
   }
 
-  private void enqueue(Sweep.Changes changes, ChangedExtents own, long end) {
-    listedEnd = Math.min(end, own.end());
+  /**
+   * A trim that only the target applied may have erased data from before the base, which neither
+   * page lists. The source lists all its data there, since such a hole can span terabytes.
+   */
+  private void findErased(Sweep.Changes changes, ChangedExtents own) {
+    ChangedExtents stray = changes.page().merge(own, ExtentSweep::strayHole);
+    if (stray.ranges().isEmpty() || base.version() == Version.NONE) {
+      enqueue(changes, own);
+      return;
+    }
+    listSource(
+        Version.NONE,
+        stray.ranges().getFirst().first(),
+        held -> {
+          ChangedExtents erased =
+              held.page().merge(stray, (theirs, hole) -> hole == null ? null : theirs);
+          enqueue(changes, erased.merge(own, ExtentSweep::preferringData));
+        });
+  }
+
+  private static Range strayHole(Range theirs, Range own) {
+    return theirs == null && own != null && !own.hasData() ? own : null;
+  }
+
+  private static Range preferringData(Range theirs, Range own) {
+    return theirs != null && theirs.hasData() ? theirs : own;
+  }
+
+  private void enqueue(Sweep.Changes changes, ChangedExtents own) {
+    listedEnd = own.end();
     changes
         .page()
-        .merge(own, (theirs, mine) -> theirs != null && theirs.hasData() ? theirs : mine)
+        .merge(own, ExtentSweep::preferringData)
         .below(listedEnd)
         .extentsWithData()
         .forEach(listed::add);
