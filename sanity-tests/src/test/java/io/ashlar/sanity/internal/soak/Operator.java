@@ -29,6 +29,8 @@ public final class Operator {
   private static final Duration REPEAT_AFTER = Duration.ofSeconds(45);
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final Pattern REFUSED = Pattern.compile("Node (\\S+) cannot start");
+  private static final Pattern AWAITED =
+      Pattern.compile("A replica on (\\w+).* may be newer.*--lost-node");
 
   /** These remedy a lack of hardware, which no mishap causes. */
   private static final Set<String> UNUSED_VERBS = Set.of("disk add", "node drain");
@@ -224,7 +226,13 @@ public final class Operator {
 
   private void confirmAndRun(List<String> words) throws IOException, InterruptedException {
     try {
-      if (cluster.cli(top, words.toArray(String[]::new)).contains("Add --yes --wait")) {
+      String output = cluster.cli(top, words.toArray(String[]::new));
+      Matcher awaited = AWAITED.matcher(output);
+      if (awaited.find() && !words.contains(awaited.group(1))) {
+        // Every node runs, and the original disks are back if they exist.
+        words.addAll(List.of("--lost-node", awaited.group(1)));
+        confirmAndRun(words);
+      } else if (output.contains("Add --yes --wait")) {
         words.addAll(List.of("--yes", "--wait"));
         confirmAndRun(words);
       }
