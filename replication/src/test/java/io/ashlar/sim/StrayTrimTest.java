@@ -24,7 +24,7 @@ final class StrayTrimTest {
 
     trimOneReplicaAndResync(volume);
 
-    assertThat(cluster.extentsDescribed).isLessThan(3 * extents);
+    assertThat(cluster.extentsDescribed).isLessThan(3L * extents);
   }
 
   @Test

@@ -15,7 +15,7 @@ final class KubeWaits {
     long start = System.nanoTime();
     // Each poll starts kubectl, which takes processor time from the cluster.
     PollInterval backoff =
-        (polls, _) -> Duration.ofMillis(kube.patience * Math.clamp(100L * polls, 200, 1000));
+        (polls, _) -> Duration.ofMillis(kube.patience * Math.clamp(100L * polls, 200L, 1000L));
     Waits.awaitValue(
         what,
         Duration.ofSeconds(kube.patience * seconds),
