@@ -1,7 +1,8 @@
 package io.ashlar.store.internal;
 
-import io.ashlar.store.format.Format;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.zip.CRC32C;
 
 /**
  * Binds an index page to one use of its segment: the checksum is XORed with the segment's sequence.
@@ -20,11 +21,13 @@ public final class IndexPageSalt {
    * Removes the salt in place. A page from before feature level 6 stays valid, and one with another
    * salt stays invalid.
    */
-  public static ByteBuffer remove(ByteBuffer page, long segmentSequence) {
-    int crc = Format.crc(page, Integer.BYTES, page.limit() - Integer.BYTES);
-    if (Format.littleEndian(page).getInt(0) == (crc ^ (int) segmentSequence)) {
-      Format.littleEndian(page).putInt(0, crc);
+  public static ByteBuffer remove(ByteBuffer stored, long segmentSequence) {
+    ByteBuffer page = stored.duplicate().order(ByteOrder.LITTLE_ENDIAN);
+    CRC32C crc = new CRC32C();
+    crc.update(page.slice(Integer.BYTES, page.limit() - Integer.BYTES));
+    if (page.getInt(0) == (int) (crc.getValue() ^ segmentSequence)) {
+      page.putInt(0, (int) crc.getValue());
     }
-    return Format.littleEndian(page);
+    return page;
   }
 }
