@@ -19,11 +19,12 @@ record RevertedParts(Map<PoolDisk, LogReplica> parts, Roster.Known stayed) {
     for (Map.Entry<PoolDisk, LogReplica> part : parts.entrySet()) {
       long disk = part.getKey().id();
       ReplicaMeta its = part.getValue().meta();
-      if (newest.spread().countOn(disk) == 0
-          || its.spread().sequence() == newest.spread().sequence()) {
+      long missedChanges = newest.spread().sequence() - its.spread().sequence();
+      if (newest.spread().countOn(disk) == 0 || missedChanges == 0) {
         continue;
       }
-      if (newest.closed() && its.durableVersion() < newest.durableVersion()) {
+      // Up to 0.5.0 a close was a single change, which a power loss could tear.
+      if (newest.closed() && missedChanges > 1 && its.durableVersion() < newest.durableVersion()) {
         // Every working disk had that version before any had the close.
         judged = stayed.trusts(disk) ? StaleParts.marked(judged) : judged.withUnclean(true);
       } else if (newest.isParked() && part.getValue().lacksTailMarks()) {
