@@ -112,7 +112,7 @@ node:
   # How soon a silent node counts as gone: default (2 s, leases of 4 s), or fast (0.7 s and 1 s) where neither network nor
   # processors pause for that long.
   timing: default
-  # Limit on all resyncs into a node, in bytes a second, such as 50M; "0" is no limit. Resyncs also yield to application I/O.
+  # Limit on all resyncs into one pool, in bytes a second, such as 50M; "0" is no limit. Resyncs also yield to application I/O.
   resyncRate: "0"
   # Bytes a second at which shards move to a node's emptier disks, unless a disk is about to fill; "0" turns balancing off.
   balanceRate: 64M
