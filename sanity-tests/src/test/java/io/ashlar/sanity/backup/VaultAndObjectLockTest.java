@@ -15,10 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +41,7 @@ final class VaultAndObjectLockTest {
     site = new Site(work, "vault", 1, "--disk-size", "2G");
     List<String> network = site.serverNetwork(HOST);
     minio = TestProgram.minio(network, work.resolve("minio"), HOST + ":9000");
+    site.onClose(minio::close);
     minio.run("mc retention set --default compliance 30d minio/backups");
     String address = "http://" + HOST + ":8200";
     vault =
@@ -58,6 +56,7 @@ final class VaultAndObjectLockTest {
                     + HOST
                     + ":8200",
                 "vault secrets enable transit");
+    site.onClose(vault::close);
     vault.run("vault write -f transit/keys/backups");
     vault.run(
         "for verb in encrypt decrypt rewrap; do echo 'path \"transit/'$verb'/backups\" {"
@@ -75,11 +74,6 @@ final class VaultAndObjectLockTest {
         key.entrySet().stream().map(it -> it.getKey() + "=" + it.getValue()).toList());
     Files.writeString(
         work.resolve("credentials"), "AWS_ACCESS_KEY_ID=test\nAWS_SECRET_ACCESS_KEY=test-secret\n");
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    Stream.of(minio, vault).filter(Objects::nonNull).forEach(TestProgram::close);
   }
 
   @Test

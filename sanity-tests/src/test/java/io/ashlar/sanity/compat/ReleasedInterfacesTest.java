@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,16 +15,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The compiled product and the chart keep every released interface. */
 @Tag("server") // needs the class paths that deploy/dev/build writes
 final class ReleasedInterfacesTest {
-  private static ProductClasses product;
+  @AutoClose private static ProductClasses product;
 
   @BeforeAll
   static void loadProduct() throws IOException {
     product = new ProductClasses(Release.checkout());
-  }
-
-  @AfterAll
-  static void unloadProduct() throws IOException {
-    product.close();
   }
 
   @ParameterizedTest

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,19 +99,13 @@ final class RollingUpgradeTest {
     fileSystem.attach("node1");
     fileSystem.mount("node1");
     fileLoad = Load.start(cluster, "node1", file(), 0);
+    cluster.onClose(fileLoad::close);
     if (from.hasLevel2()) {
       Path repository = Files.createDirectory(work.resolve("repository"));
       cluster.cli(release, "backup", "target", "set", TARGET, "file://" + repository);
       backUp(release);
     }
     assertHealthy("the release serves");
-  }
-
-  @AfterEach
-  void stopLoad() throws Exception {
-    if (fileLoad != null) {
-      fileLoad.close();
-    }
   }
 
   @Test

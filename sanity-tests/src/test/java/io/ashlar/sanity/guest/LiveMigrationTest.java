@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,13 +62,6 @@ final class LiveMigrationTest {
             Map.of("ashlar.io/replicas", "1", "ashlar.io/sector-size", "512"));
   }
 
-  @AfterEach
-  void stop() throws Exception {
-    for (MigratingGuest guest : guests) {
-      guest.close();
-    }
-  }
-
   private MigratingGuest launch(String node) throws Exception {
     volume.attach(node);
     volume.mount(node);
@@ -83,6 +75,7 @@ final class LiveMigrationTest {
             folder.resolve("vm" + guests.size()),
             !guests.isEmpty());
     guests.add(guest);
+    cluster.onClose(guest::close);
     return guest;
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +22,10 @@ abstract class AccidentScenario extends KubernetesScenario {
   @TempDir Path offsite;
 
   UserTerminal terminal;
+
+  @AutoClose("stop")
   ClusterMinio minio;
+
   private final List<ManualSection> sections = new ArrayList<>();
 
   @BeforeEach
@@ -39,13 +42,6 @@ abstract class AccidentScenario extends KubernetesScenario {
     sql("create table orders as select generate_series(1, 1000) id");
     inPod("mkdir /data/uploads && echo " + REPORT + " >/data/uploads/report.pdf && sync");
     ashlar("backup", "create", "monday", "--volume", "shop/data", "--target", "offsite");
-  }
-
-  @AfterEach
-  final void stopMinio() throws Exception {
-    if (minio != null) {
-      minio.stop();
-    }
   }
 
   final void install() throws Exception {

@@ -8,7 +8,7 @@ import io.ashlar.sanity.internal.checks.Check.Need;
 import io.ashlar.sanity.internal.checks.Check.Sharing;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -19,17 +19,13 @@ import org.junit.jupiter.api.Test;
 @NeedsMachines("uses the nodes' directories")
 @Check(name = "88-backup-resources", needs = Need.KUBERNETES, sharing = Sharing.CLUSTER)
 final class BackupScenarioTest extends KubernetesScenario {
+  @AutoClose("kill")
   private S3Server s3;
 
   @BeforeEach
   void startS3() throws Exception {
     s3 = new S3Server(kube.onNode("shared", "/s3"), kube.controlPidFile(), "10.99.0.200");
     s3.start();
-  }
-
-  @AfterEach
-  void stopS3() throws Exception {
-    s3.kill();
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +28,7 @@ final class CloudDisksTest extends KubernetesScenario {
   private static final int RECORD_BYTES = 4096;
 
   @TempDir Path directory;
-  private CloudDisks cloud;
+  @AutoClose private CloudDisks cloud;
   private Writer single;
   private Writer replicated;
 
@@ -36,11 +36,6 @@ final class CloudDisksTest extends KubernetesScenario {
   void startCloud() throws Exception {
     cloud = new CloudDisks(kube, directory);
     cloud.start();
-  }
-
-  @AfterEach
-  void stopCloud() throws Exception {
-    cloud.close();
   }
 
   @Test

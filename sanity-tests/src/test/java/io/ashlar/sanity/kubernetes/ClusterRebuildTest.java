@@ -16,7 +16,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,14 +36,8 @@ final class ClusterRebuildTest extends KubernetesScenario {
   /** Outlives the cluster, as the bucket and the saved key do. */
   @TempDir Path offsite;
 
+  @AutoClose("kill")
   private S3Server s3;
-
-  @AfterEach
-  void stopS3() throws Exception {
-    if (s3 != null) {
-      s3.kill();
-    }
-  }
 
   @Test
   void theSameManifestsBringBackBothDatabases() throws Exception {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -21,17 +21,11 @@ abstract class EcosystemScenario extends KubernetesScenario {
   /** Of the application. */
   final String namespace;
 
+  @AutoClose("stop")
   ClusterMinio minio;
 
   EcosystemScenario(String namespace) {
     this.namespace = namespace;
-  }
-
-  @AfterAll
-  final void stopMinio() throws Exception {
-    if (minio != null) {
-      minio.stop();
-    }
   }
 
   /** Gives the nodes the program's image, and returns the directory of its build. */

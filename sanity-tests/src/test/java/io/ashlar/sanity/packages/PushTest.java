@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,18 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("server")
 final class PushTest {
   @TempDir private Path work;
-  private Registry registry;
+  @AutoClose private Registry registry;
   private String repository;
 
   @BeforeEach
   void startRegistry() throws Exception {
     registry = new Registry(Inputs.registry(work), work, 0, List.of());
     repository = registry.address() + "/storage/ashlar";
-  }
-
-  @AfterEach
-  void stopRegistry() {
-    registry.close();
   }
 
   @Test

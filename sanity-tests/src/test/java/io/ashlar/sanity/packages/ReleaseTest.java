@@ -17,7 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +33,7 @@ final class ReleaseTest {
   private static String version;
 
   @TempDir private static Path work;
-  private static Registry registry;
+  @AutoClose private static Registry registry;
   private static String prefix;
 
   @BeforeAll
@@ -43,11 +43,6 @@ final class ReleaseTest {
     prefix = registry.address() + "/storage";
     assertThat(release(Inputs.packages(), "--insecure", prefix))
         .endsWith("oci://" + prefix + "/charts/ashlar");
-  }
-
-  @AfterAll
-  static void stopRegistry() {
-    registry.close();
   }
 
   @Test
