@@ -11,13 +11,13 @@ import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -193,12 +193,14 @@ final class BackupBenchmark {
           assertThat(response.path("code").asText()).as("%s", response).isIn("", "in-progress");
           return !response.has("code");
         });
-    JsonNode job;
-    do {
-      Thread.sleep(100);
-      job = site.get(collection + "/" + request.get("name"));
-    } while (job.path("state").asText().matches("pending|running|restoring")
-        && System.nanoTime() - start < TimeUnit.MINUTES.toNanos(15));
+    Duration interval = Duration.ofMillis(100);
+    JsonNode job =
+        Waits.within(Duration.ofMinutes(15).minusNanos(System.nanoTime() - start))
+            .pollDelay(interval)
+            .pollInterval(interval)
+            .until(
+                () -> site.get(collection + "/" + request.get("name")),
+                it -> !it.path("state").asText().matches("pending|running|restoring"));
     assertThat(job.path("state").asText()).as("%s", job).isEqualTo(done);
   }
 

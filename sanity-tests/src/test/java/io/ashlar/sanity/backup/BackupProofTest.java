@@ -13,7 +13,6 @@ import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Waits;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalTime;
@@ -23,7 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +35,6 @@ final class BackupProofTest extends BlockScenario {
 
   @BeforeAll
   static void addTarget() throws Exception {
-    site.awaitFeatureLevel();
     site.target("offsite", "");
   }
 
@@ -63,25 +61,13 @@ final class BackupProofTest extends BlockScenario {
     return Files.writeString(work.resolve("key"), KEY.get("encryption-key") + "\n");
   }
 
-  private static JsonNode awaitDrill(String volume, String state) throws Exception {
-    AtomicReference<JsonNode> found = new AtomicReference<>();
-    await(
-        "the drill of %s has %s".formatted(volume, state),
-        () -> {
-          JsonNode drills = site.get("/drills");
-          found.set(
-              drills
-                  .path("items")
-                  .valueStream()
-                  .filter(
-                      it ->
-                          it.path("volumeName").asText().equals(volume)
-                              && it.path("state").asText().equals(state))
-                  .findFirst()
-                  .orElseThrow(() -> new IOException(drills.toString())));
-          return true;
-        });
-    return found.get();
+  private static JsonNode awaitDrill(String volume, String state) {
+    Predicate<JsonNode> wanted =
+        it ->
+            it.path("volumeName").asText().equals(volume)
+                && it.path("state").asText().equals(state);
+    JsonNode drills = site.await("/drills", it -> it.path("items").valueStream().anyMatch(wanted));
+    return drills.path("items").valueStream().filter(wanted).findFirst().orElseThrow();
   }
 
   @ParameterizedTest

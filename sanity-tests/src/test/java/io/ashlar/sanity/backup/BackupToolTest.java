@@ -14,18 +14,12 @@ import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The CSI calls of a backup tool such as Velero, without the tool or the metadata sidecar. */
 @Check(name = "78-backup-tools", covers = "backup|history")
 final class BackupToolTest extends BlockScenario {
   private static final List<String> NODES = List.of("node1", "node2");
-
-  @BeforeAll
-  static void awaitBookmarks() throws Exception {
-    site.awaitFeatureLevel();
-  }
 
   @Test
   void aDeltaFromADeletedBaseHasWritesAndTrimsAlsoOnARebuiltReplica() throws Exception {

@@ -14,6 +14,7 @@ import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -184,10 +185,8 @@ final class SnapshotScaleBenchmark {
   }
 
   /** So that the measured minute has one whole run, which begins on the minute. */
-  private static void awaitQuietSecond() throws InterruptedException {
-    while (Instant.now().getEpochSecond() % 60 >= 45) {
-      Thread.sleep(200);
-    }
+  private static void awaitQuietSecond() {
+    Waits.await(() -> Instant.now().getEpochSecond() % 60 < 45);
   }
 
   private Figures measure(int seconds) throws Exception {

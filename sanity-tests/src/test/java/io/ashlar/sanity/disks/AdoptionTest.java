@@ -64,7 +64,7 @@ final class AdoptionTest {
     cluster.io(pair, "node2", "write -P 3 0 %dM".formatted(MISSED_MIB));
     sh("mkdir node4; mv node3/disk node3/disk2 node4");
     cluster.addNode();
-    awaitStatus("ashlar node adopt node3 --on node4");
+    cluster.awaitText("/status", "ashlar node adopt node3 --on node4");
     adoptAmidKills();
     requireMoved("node3", "node4", 3);
 
@@ -79,12 +79,12 @@ final class AdoptionTest {
   private void refusesWhatIsNotTheWholeCurrentPool() throws Exception {
     sh("mv shelf/disk node3");
     cluster.addNode();
-    awaitStatus("it has found only 1 of the 2");
+    cluster.awaitText("/status", "it has found only 1 of the 2");
     assertThat(adopt("node1", "node3")).contains("1 of the pool's 2 disks are not attached");
     sh("mv shelf/disk2 node3");
-    awaitStatus("Use the original disks");
+    cluster.awaitText("/status", "Use the original disks");
     assertThat(adopt("node1", "node3")).contains("outdated copy");
-    awaitStatus("outdated copy");
+    cluster.awaitText("/status", "outdated copy");
     assertThat(adopt("node1", "node2")).contains("pools cannot be merged");
   }
 
@@ -115,7 +115,7 @@ final class AdoptionTest {
     single.detach(from);
     use(single, to);
     cluster.io(single, to, "read -P %d 0 4M".formatted(pattern));
-    awaitStatus("all replicas are in sync");
+    cluster.awaitText("/status", "all replicas are in sync");
     long total =
         Pattern.compile("event=resync_done .* bytes=([0-9]+)")
             .matcher(log("node2"))
@@ -131,10 +131,6 @@ final class AdoptionTest {
   private void use(CsiVolume volume, String node) throws Exception {
     volume.attach(node);
     volume.stage(node);
-  }
-
-  private void awaitStatus(String text) throws Exception {
-    cluster.awaitText("/status", text);
   }
 
   private String log(String machine) throws IOException {

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.sanity.backup.Site;
 import io.ashlar.sanity.cluster.Beside;
 import io.ashlar.sanity.cluster.Copies;
-import io.ashlar.sanity.cluster.DevCluster;
 import io.ashlar.sanity.compat.Release;
+import io.ashlar.sanity.internal.fixture.TestCluster;
 import io.ashlar.sanity.internal.soak.FaultTimeline;
 import io.ashlar.sanity.internal.soak.LogAudit;
 import io.ashlar.sanity.internal.soak.Mishap;
@@ -67,15 +68,14 @@ final class MishapSoakTest {
   private final Set<Fault> faults =
       EnumSet.complementOf(EnumSet.of(Fault.DISK_BROKEN, Fault.DISK_FULL));
   private final List<RestartingPod> pods = new ArrayList<>();
-  private DevCluster cluster;
+  private TestCluster cluster;
   private RetryingApi api;
   private int created;
 
   @Test
   void noReadGoesBackInTimeUnannounced() throws Exception {
     selectFaults();
-    Path directory = Path.of(SoakTest.property("work"), "c");
-    cluster = DevCluster.up(Release.checkout(), directory, NODES.size(), "--disk-size", "1G");
+    cluster = new Site(Path.of(SoakTest.property("work")), "c", NODES.size(), "--disk-size", "1G");
     api = new RetryingApi(cluster, timeline);
     Problems problems = new Problems(api, Path.of(SoakTest.property("logs")));
     problems.check("mishaps", this::runRounds);

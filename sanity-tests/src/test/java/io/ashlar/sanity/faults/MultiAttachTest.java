@@ -62,10 +62,6 @@ final class MultiAttachTest {
             .strip());
   }
 
-  private void awaitCoordinator(String node) throws Exception {
-    cluster.await("/volumes/disk", it -> it.path("node").asText().equals(node));
-  }
-
   @Test
   void nothingIsSuspended() throws Exception {
     assertThat(cluster.cli("volume", "get", "disk")).contains("node1, node2 (node1 coordinates)");
@@ -88,7 +84,7 @@ final class MultiAttachTest {
         load.requireProgress();
       }
       cluster.act("poweroff", "node3");
-      cluster.await("/volumes/disk", it -> it.path("state").asText().equals("Degraded"));
+      cluster.awaitField("/volumes/disk", "state", "Degraded");
       load.requireProgress();
       cluster.act("start", "node3");
       cluster.awaitReplicas("disk", "node1", "node2", "node3");
@@ -150,7 +146,7 @@ final class MultiAttachTest {
     volume.unmount("node1");
     volume.unmount("node3");
     volume.detach("node3");
-    awaitCoordinator("node2");
+    cluster.awaitField("/volumes/disk", "node", "node2");
     LedgerLoad.readAll(ledger, volume.device("node2"));
     volume.unmount("node2");
     volume.detach("node2");
@@ -162,7 +158,7 @@ final class MultiAttachTest {
     try (CrossLoad load = load("node1", "node2")) {
       load.requireProgress();
       cluster.act("cut", "node1");
-      awaitCoordinator("node2");
+      cluster.awaitField("/volumes/disk", "node", "node2");
       cluster.act("heal", "node1");
       load.requireProgress();
       cluster.awaitReplicas("disk", "node1", "node2", "node3");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
+import io.ashlar.sanity.internal.fixture.Nodes;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
 import io.ashlar.sanity.internal.fixture.Waits;
@@ -31,7 +32,10 @@ final class TrustTest {
 
   @TempDir Path folder;
   private final Ledger ledger = new Ledger(BYTES / Ledger.BLOCK_BYTES);
-  private TestCluster cluster;
+
+  @Nodes(value = 3, options = "--tls")
+  TestCluster cluster;
+
   private CsiVolume volume;
 
   /** The nodes of the two replicas, and the one without. */
@@ -42,7 +46,6 @@ final class TrustTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = TestCluster.start(NODES.size(), "--tls");
     cluster.awaitFeatureLevel();
     volume = CsiVolume.create(cluster, "data", BYTES, 1, CsiVolume.BLOCK);
     List<String> holders =

@@ -144,7 +144,7 @@ final class DependencyFaultsTest {
           "PUT",
           "/backup-targets/" + name,
           Map.of("url", "file://" + Files.createDirectory(work.resolve(name))));
-      cluster.await("/backup-targets/" + name, it -> it.path("state").asText().equals("available"));
+      cluster.awaitField("/backup-targets/" + name, "state", "available");
     }
     cluster.awaitOk();
     daemons = cluster.daemons();
@@ -181,7 +181,7 @@ final class DependencyFaultsTest {
   }
 
   private static void checkHungDisk() throws Exception {
-    cluster.await("/volumes/sole", it -> it.path("state").asText().equals("Stalled"));
+    cluster.awaitField("/volumes/sole", "state", "Stalled");
     cluster.await("/disks?node=node1", it -> it.at("/items/0/state").asText().equals("stalled"));
     assertThat(cluster.ashlar("volume diagnose sole"))
         .contains("node1/disk of node1 has made no progress");
@@ -227,7 +227,7 @@ final class DependencyFaultsTest {
           String socket = " --socket " + node.resolve("state/admin.sock");
           cluster.ashlar("disk add --size 1G " + node.resolve("replacement") + socket);
           cluster.ashlar("disk remove " + id + socket);
-          cluster.await("/volumes/exposed", it -> it.path("state").asText().equals("Healthy"));
+          cluster.awaitField("/volumes/exposed", "state", "Healthy");
           discard(exposed, "node2");
         });
   }
@@ -292,7 +292,7 @@ final class DependencyFaultsTest {
   }
 
   private static void awaitBackup(String name) throws Exception {
-    cluster.await("/backups/" + name, it -> it.path("state").asText().equals("ready"));
+    cluster.awaitField("/backups/" + name, "state", "ready");
   }
 
   /** Nothing listens there, in the controller's own network namespace. */

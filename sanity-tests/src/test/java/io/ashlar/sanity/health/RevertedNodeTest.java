@@ -44,8 +44,8 @@ final class RevertedNodeTest {
     cluster.act("shutdown", "node1");
     cluster.act("revert", "node1", "earlier");
     boot("node1");
-    awaitStatus("ashlar volume promote alone node1");
-    awaitStatus("VolumeUnavailable");
+    cluster.awaitText("/status", "ashlar volume promote alone node1");
+    cluster.awaitText("/status", "VolumeUnavailable");
     assertThatThrownBy(() -> pair.attach("node1")).hasMessageContaining("a current replica");
     assertThatThrownBy(() -> alone.attach("node1")).hasMessageContaining("accept the loss");
     System.out.println(cluster.ashlar("status"));
@@ -74,7 +74,7 @@ final class RevertedNodeTest {
     cluster.act("poweroff", "node1");
     cluster.act("revert", "node1", "running");
     cluster.act("start", "node1");
-    awaitStatus("ashlar volume promote alone node1");
+    cluster.awaitText("/status", "ashlar volume promote alone node1");
     alone.detach("node1");
     assertThatThrownBy(() -> alone.attach("node2")).hasMessageContaining("accept the loss");
 
@@ -86,10 +86,6 @@ final class RevertedNodeTest {
   private void boot(String node) throws Exception {
     cluster.act("start", node);
     cluster.exports(node);
-  }
-
-  private void awaitStatus(String part) throws Exception {
-    cluster.await("/status", it -> it.toString().contains(part));
   }
 
   private void use(CsiVolume volume, String node, String verb, int seed) throws Exception {

@@ -1,9 +1,8 @@
 package io.ashlar.sanity.observability;
 
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.internal.fixture.TestCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +15,8 @@ record SampleVolumes(DevCluster cluster) {
   /**
    * Claims are recorded only at the newest feature level, which a new cluster reaches in seconds.
    */
-  static SampleVolumes on(DevCluster cluster) throws Exception {
-    Waits.await(
-        () ->
-            cluster
-                .exec("controller", "curl", "-s", "http://10.77.0.100:7432/metrics")
-                .contains("\nashlar_cluster_feature_level " + FeatureLevel.SUPPORTED));
+  static SampleVolumes on(TestCluster cluster) {
+    cluster.awaitFeatureLevel();
     return new SampleVolumes(cluster);
   }
 

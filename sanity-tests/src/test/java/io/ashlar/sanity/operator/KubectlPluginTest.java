@@ -5,11 +5,12 @@ import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -50,11 +51,15 @@ final class KubectlPluginTest {
             .redirectErrorStream(true)
             .redirectOutput(work.resolve("boot.log").toFile())
             .start();
-    while (!Files.exists(work.resolve("ready"))) {
-      assertThat(namespaces.waitFor(1, TimeUnit.SECONDS))
-          .as(Files.readString(work.resolve("boot.log")))
-          .isFalse();
-    }
+    Waits.within(Duration.ofMinutes(10))
+        .alias("the API server and the controllers are ready")
+        .until(
+            () -> {
+              assertThat(namespaces.isAlive())
+                  .as(Files.readString(work.resolve("boot.log")))
+                  .isTrue();
+              return Files.exists(work.resolve("ready"));
+            });
     List<String> enter =
         new ArrayList<>(
             List.of(
