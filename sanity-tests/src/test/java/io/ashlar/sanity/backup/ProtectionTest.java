@@ -2,6 +2,8 @@ package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -63,15 +65,13 @@ final class ProtectionTest {
 
   /** Mounts the volume, overwrites its start, and returns its checksum. */
   private static String write(Site site, CsiVolume volume, long mebibytes) throws Exception {
-    volume.attach(NODE);
-    volume.mount(NODE);
+    attachAndMount(volume, NODE);
     String sum =
         site.onNode(
             "dd if=/dev/urandom of=%1$s bs=1M count=%2$d iflag=fullblock oflag=direct conv=fsync"
                 + " status=none; dd if=%1$s bs=1M iflag=direct status=none | cksum",
             volume.target(NODE), mebibytes);
-    volume.unmount(NODE);
-    volume.detach(NODE);
+    unmountAndDetach(volume, NODE);
     return sum;
   }
 
@@ -297,8 +297,7 @@ final class ProtectionTest {
                 .setVolumeCapabilities(0, CsiVolume.capability(CsiVolume.EXT4)));
     write(east, old, Math.round(82 * percent));
     old.delete();
-    busy.attach(NODE);
-    busy.mount(NODE);
+    attachAndMount(busy, NODE);
     Thread.sleep(3000);
     assertThat(east.field("/trash/old", "id")).isEqualTo(old.id());
 
@@ -307,8 +306,7 @@ final class ProtectionTest {
         "dd if=/dev/urandom of=%s/file bs=1M count=%d iflag=fullblock conv=fsync",
         busy.target(NODE), Math.round(40 * percent));
     assertThat(east.get("/events").findValuesAsText("reason")).contains("TrashPurged");
-    busy.unmount(NODE);
-    busy.detach(NODE);
+    unmountAndDetach(busy, NODE);
     busy.delete();
   }
 }

@@ -1,15 +1,16 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.fixture.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -83,12 +84,10 @@ public final class Site extends TestCluster {
 
   CsiVolume mount(String volume, String use, Map<String, String> secrets) throws Exception {
     CsiVolume found = CsiVolume.existing(this, field("/volumes/" + volume, "id"), use, secrets);
-    found.attach("node1");
-    found.mount("node1");
-    return found;
+    return attachAndMount(found, "node1");
   }
 
   String onNode(String format, Object... values) throws Exception {
-    return Commands.run(1800, execCommand("node1", List.of("sh", "-ec", format.formatted(values))));
+    return exec(Duration.ofMinutes(30), "node1", "sh", "-ec", format.formatted(values));
   }
 }

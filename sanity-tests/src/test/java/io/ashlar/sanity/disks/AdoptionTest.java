@@ -1,9 +1,9 @@
 package io.ashlar.sanity.disks;
 
+import static io.ashlar.sanity.internal.fixture.Checkout.run;
 import static io.ashlar.sanity.internal.fixture.Waits.awaitValue;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Scenario;
@@ -11,7 +11,6 @@ import io.ashlar.sanity.internal.fixture.TestCluster;
 import io.ashlar.sanity.internal.fixture.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
@@ -146,7 +145,6 @@ final class AdoptionTest {
   }
 
   private void sh(String script) throws Exception {
-    var _ =
-        Commands.run(120, List.of("env", "--chdir=" + cluster.directory(), "sh", "-ec", script));
+    run("env", "--chdir=" + cluster.directory(), "sh", "-ec", script);
   }
 }

@@ -1,9 +1,9 @@
 package io.ashlar.sanity.disks;
 
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
 import io.ashlar.sanity.internal.checks.Check;
@@ -45,17 +45,13 @@ final class NodeMemoryTest {
     CsiVolume volume =
         CsiVolume.create(
             cluster, name, bytes, 0, CsiVolume.BLOCK, Map.of("ashlar.io/compression", compression));
-    volume.attach(NODE);
-    volume.mount(NODE);
-    return volume;
+    return attachAndMount(volume, NODE);
   }
 
   /** The script finds the device in $1. */
   private String run(CsiVolume volume, String script) throws Exception {
-    return Commands.run(
-        600,
-        cluster.execCommand(
-            NODE, List.of("sh", "-ec", script, "_", volume.target(NODE).toString())));
+    return cluster.exec(
+        Duration.ofMinutes(10), NODE, "sh", "-ec", script, "_", volume.target(NODE).toString());
   }
 
   private List<String> log(String part) throws IOException {

@@ -1,10 +1,11 @@
 package io.ashlar.sanity.disks;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.internal.fixture.Checkout.run;
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Nodes;
@@ -14,7 +15,6 @@ import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -50,8 +50,7 @@ final class PoolGrowthTest {
             0,
             CsiVolume.BLOCK,
             Map.of("ashlar.io/compression", "none"));
-    volume.attach(NODE);
-    volume.mount(NODE);
+    attachAndMount(volume, NODE);
     io("write -P 1 0 100M");
   }
 
@@ -130,9 +129,5 @@ final class PoolGrowthTest {
 
   private static void io(String command) throws Exception {
     run("qemu-io", "-f", "raw", "-c", command, cluster.nbd(NODE, volume.id()));
-  }
-
-  private static String run(Object... command) throws Exception {
-    return Commands.run(120, Stream.of(command).map(Object::toString).toList());
   }
 }

@@ -1,11 +1,11 @@
 package io.ashlar.sanity.disks;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.internal.fixture.Checkout.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Scenario;
@@ -80,7 +80,7 @@ final class RenamedDisksTest {
     volume.mount(NODE);
     for (int shard = 0; shard < SHARDS; shard++) {
       String command = "%s -P %d %dG 1M".formatted(verb, shard + 1, 4 * shard);
-      run("qemu-io", "-f", "raw", "-c", command, "-c", "flush", cluster.nbd(NODE, volume.id()));
+      cluster.io(volume, NODE, command);
     }
     volume.unmount(NODE);
   }
@@ -111,9 +111,5 @@ final class RenamedDisksTest {
         Stream.of(List.of("disk"), List.of(words), List.of("--socket=" + path("state/admin.sock")))
             .flatMap(List::stream)
             .toArray(String[]::new));
-  }
-
-  private static void run(String... command) throws Exception {
-    var _ = Commands.run(120, List.of(command));
   }
 }

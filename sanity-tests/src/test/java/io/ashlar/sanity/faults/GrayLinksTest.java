@@ -1,5 +1,6 @@
 package io.ashlar.sanity.faults;
 
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.csi.v1.CapacityRange;
@@ -70,8 +71,7 @@ final class GrayLinksTest {
     assertThat(busy.fails()).isFalse();
     for (CsiVolume volume : idle.values()) {
       volume.detach("node1");
-      volume.attach("node2");
-      volume.mount("node2");
+      attachAndMount(volume, "node2");
       cluster.exec(
           "node2",
           "dd",
@@ -151,9 +151,7 @@ final class GrayLinksTest {
   private static CsiVolume mounted(String name, int replicas) throws Exception {
     CsiVolume volume =
         CsiVolume.create(cluster, name, 16 << 20, replicas, CsiVolume.BLOCK, Map.of());
-    volume.attach("node1");
-    volume.mount("node1");
-    return volume;
+    return attachAndMount(volume, "node1");
   }
 
   private static UsedVolume used(String name) throws Exception {

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.faults;
 
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,13 +44,8 @@ final class MultiAttachTest {
             "disk",
             BYTES,
             Map.of("ashlar.io/replicas", "2", "ashlar.io/encryption", "true"));
-    use("node1");
-    use("node2");
-  }
-
-  private void use(String node) throws Exception {
-    volume.attach(node);
-    volume.mount(node);
+    attachAndMount(volume, "node1");
+    attachAndMount(volume, "node2");
   }
 
   private CrossLoad load(String first, String second) {
@@ -123,7 +119,7 @@ final class MultiAttachTest {
 
   @Test
   void eitherNodeIsFencedAlone() throws Exception {
-    use("node3");
+    attachAndMount(volume, "node3");
     try (CrossLoad load = load("node1", "node3");
         DirectDevice forwarding = new DirectDevice(volume.device("node2"))) {
       load.requireProgress();
@@ -133,7 +129,7 @@ final class MultiAttachTest {
       load.requireProgress();
     }
     volume.unmount("node2");
-    use("node2");
+    attachAndMount(volume, "node2");
 
     try (CrossLoad load = load("node2", "node3");
         DirectDevice coordinating = new DirectDevice(volume.device("node1"))) {

@@ -1,6 +1,8 @@
 package io.ashlar.sanity.faults;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -111,7 +113,7 @@ final class SlowDiskTest {
         "node1",
         "cd %s && rm xaa && sed -i /xaa/d sums && sync -f . && fstrim .",
         volume.target("node1"));
-    cli("schedule", "set", "often", "--cron", "@every 10s", "--keep", "2", "--volume", volume.id());
+    cluster.ashlar("schedule set often --cron '@every 10s' --keep 2 --volume %s", volume.id());
     cluster.addNode();
 
     long began = System.nanoTime();
@@ -127,8 +129,8 @@ final class SlowDiskTest {
               interruptAt(volume, 0.4, () -> cluster.act("kill", "node1"));
               interruptAt(volume, 0.6, () -> {});
             });
-    release(volume, "node1");
-    use(volume, "node3");
+    unmountAndDetach(volume, "node1");
+    attachAndMount(volume, "node3");
     last =
         writing(
             volume,
@@ -142,13 +144,13 @@ final class SlowDiskTest {
     assertThat(Files.readString(cluster.folder("controller").resolve("log")))
         .as("the schedule ran beside the rebuild")
         .contains("snapshot taken volume=" + volume.id() + " number=7");
-    cli("schedule", "delete", "often");
+    cluster.ashlar("schedule delete often");
     Report.say("rebuilt " + FILE_MIB + " MiB on " + profile + Report.after(began));
     assertThat(logged("node3", "resync_done")).as("the rebuild ended after the move").isPositive();
     assertThat(Load.check(cluster, "node3", volume.target("node3").resolve("load")))
         .isGreaterThanOrEqualTo(last);
     shell("node3", "cd %s && md5sum -c sums", volume.target("node3"));
-    release(volume, "node3");
+    unmountAndDetach(volume, "node3");
 
     requireIdentical(volume.id());
     for (String snapshot : snapshots) {
@@ -213,36 +215,11 @@ final class SlowDiskTest {
   private CsiVolume mounted(String name, long sizeBytes, String use) throws Exception {
     CsiVolume volume =
         CsiVolume.create(cluster, name, sizeBytes, 1, use, Map.of("ashlar.io/compression", "none"));
-    use(volume, "node1");
-    return volume;
-  }
-
-  private static void use(CsiVolume volume, String node) throws Exception {
-    volume.attach(node);
-    volume.mount(node);
-  }
-
-  private static void release(CsiVolume volume, String node) throws Exception {
-    volume.unmount(node);
-    volume.detach(node);
-  }
-
-  private void cli(String... arguments) throws Exception {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "env",
-                "ASHLAR_API=unix://" + cluster.apiSocket(),
-                TOP.resolve("deploy/launch").toString()));
-    command.addAll(List.of(arguments));
-    var _ = Commands.run(TIMEOUT.toSeconds(), command);
+    return attachAndMount(volume, "node1");
   }
 
   private void shell(String node, String script, Object... arguments) throws Exception {
-    var _ =
-        Commands.run(
-            TIMEOUT.toSeconds(),
-            cluster.execCommand(node, List.of("sh", "-c", script.formatted(arguments))));
+    cluster.exec(TIMEOUT, node, "sh", "-c", script.formatted(arguments));
   }
 
   private long logged(String node, String event) throws IOException {

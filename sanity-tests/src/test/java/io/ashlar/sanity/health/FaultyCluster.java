@@ -1,6 +1,7 @@
 package io.ashlar.sanity.health;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -84,9 +85,7 @@ final class FaultyCluster extends TestCluster {
             replicas,
             CsiVolume.BLOCK,
             Map.of("ashlar.io/hint-primary", node));
-    volume.attach(node);
-    volume.mount(node);
-    return volume;
+    return attachAndMount(volume, node);
   }
 
   void write(CsiVolume volume, String node) throws Exception {

@@ -1,6 +1,8 @@
 package io.ashlar.sanity.health;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -145,13 +147,11 @@ final class ObservedHealthTest {
   }
 
   private void use(CsiVolume volume, String node, String verb, int seed) throws Exception {
-    volume.attach(node);
-    volume.mount(node);
+    attachAndMount(volume, node);
     try {
       cluster.exec(node, DAMAGE, verb, volume.target(node).toString(), BLOCKS, "" + seed);
     } finally {
-      volume.unmount(node);
-      volume.detach(node);
+      unmountAndDetach(volume, node);
     }
   }
 

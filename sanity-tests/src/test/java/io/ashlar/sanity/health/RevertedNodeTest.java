@@ -1,5 +1,7 @@
 package io.ashlar.sanity.health;
 
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,8 +66,7 @@ final class RevertedNodeTest {
   @Test
   void anImageOfARunningMachineIsNotTakenForAPowerLoss() throws Exception {
     CsiVolume alone = CsiVolume.createOn(cluster, "alone", SIZE_BYTES, "node1");
-    alone.attach("node1");
-    alone.mount("node1");
+    attachAndMount(alone, "node1");
     access(alone, "node1", "write", OLD);
     cluster.act("image", "node1", "running");
     access(alone, "node1", "write", NEW);
@@ -89,11 +90,9 @@ final class RevertedNodeTest {
   }
 
   private void use(CsiVolume volume, String node, String verb, int seed) throws Exception {
-    volume.attach(node);
-    volume.mount(node);
+    attachAndMount(volume, node);
     access(volume, node, verb, seed);
-    volume.unmount(node);
-    volume.detach(node);
+    unmountAndDetach(volume, node);
   }
 
   private void access(CsiVolume volume, String node, String verb, int seed) throws Exception {

@@ -1,11 +1,11 @@
 package io.ashlar.sanity.kubernetes;
 
-import io.ashlar.sanity.cluster.Commands;
+import static io.ashlar.sanity.internal.fixture.Checkout.run;
+
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * A file that is a loop device only while it is attached, to one node at a time. As on encrypted
@@ -67,9 +67,5 @@ final class CloudDisk {
     run("losetup", "--detach", device);
     node = "";
     device = "";
-  }
-
-  private static String run(String... command) throws IOException, InterruptedException {
-    return Commands.run(120, List.of(command));
   }
 }

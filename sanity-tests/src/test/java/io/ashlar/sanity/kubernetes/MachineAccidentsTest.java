@@ -1,11 +1,11 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.fixture.Checkout.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.sanity.cluster.Commands;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ final class MachineAccidentsTest extends AccidentScenario {
   @AfterEach
   void detachDevices() throws Exception {
     for (String device : devices) {
-      onHost("losetup", "--detach", device);
+      run("losetup", "--detach", device);
     }
   }
 
@@ -67,7 +67,7 @@ final class MachineAccidentsTest extends AccidentScenario {
     kube.machine("poweroff", node);
 
     Files.createDirectories(kube.onNode(spare, POOL_FILE).getParent());
-    onHost("cp", kube.onNode(node, POOL_FILE).toString(), kube.onNode(spare, POOL_FILE).toString());
+    run("cp", kube.onNode(node, POOL_FILE).toString(), kube.onNode(spare, POOL_FILE).toString());
     kube.machine("start", spare);
     String adopt = page.next("node adopt");
     await("status names the command", () -> status().contains(adopt));
@@ -109,8 +109,8 @@ final class MachineAccidentsTest extends AccidentScenario {
     ashlar("disk", "drain", "--node", node, diskId(node, POOL_FILE));
     assertThat(copiesOfData()).contains(node);
     // A dead NVMe device has no capacity.
-    onHost("truncate", "--size=0", backingFile(0).toString());
-    onHost("losetup", "--set-capacity", device);
+    run("truncate", "--size=0", backingFile(0).toString());
+    run("losetup", "--set-capacity", device);
     addOrder();
     await("status names the disk", () -> status().contains(id));
     ManualSection page =
@@ -162,8 +162,8 @@ final class MachineAccidentsTest extends AccidentScenario {
 
   private String newDevice() throws Exception {
     String file = backingFile(devices.size()).toString();
-    onHost("truncate", "--size=6G", file);
-    devices.add(onHost("losetup", "--find", "--show", file));
+    run("truncate", "--size=6G", file);
+    devices.add(run("losetup", "--find", "--show", file));
     return devices.getLast();
   }
 
@@ -201,9 +201,5 @@ final class MachineAccidentsTest extends AccidentScenario {
 
   private String status() throws Exception {
     return ashlar("status");
-  }
-
-  private static String onHost(String... command) throws Exception {
-    return Commands.run(120, List.of(command));
   }
 }

@@ -3,11 +3,11 @@ package io.ashlar.sanity.loops;
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.fixture.Scenario;
@@ -46,8 +46,7 @@ final class DataLoopsBenchmark {
     cluster = TestCluster.start(NODES.size(), "--tls", "--disks", "2", "--loops", "" + loops);
     for (int i = 0; i < count; i++) {
       CsiVolume volume = CsiVolume.create(cluster, "v" + i, 32 << 20, 2, CsiVolume.BLOCK);
-      volume.attach(NODE);
-      volume.mount(NODE);
+      attachAndMount(volume, NODE);
       volumes.add(volume);
     }
     fio(VERIFIED + allVolumes());
@@ -73,8 +72,7 @@ final class DataLoopsBenchmark {
     Copies copies = new Copies(cluster, last.id());
     copies.awaitInSync(NODE, NODES.size());
     copies.requireIdentical(NODES);
-    last.unmount(NODE);
-    last.detach(NODE);
+    unmountAndDetach(last, NODE);
     for (String node : NODES) {
       assertThat(cluster.folder(node).resolve("log")).content().doesNotContain("event=bug");
     }
@@ -160,13 +158,6 @@ final class DataLoopsBenchmark {
   }
 
   private JsonNode fio(String arguments) throws Exception {
-    Path output = work.resolve("fio.json");
-    String command =
-        "fio --output-format=json --output=%s --ioengine=libaio --direct=1 %s"
-            .formatted(output, arguments);
-    Commands.run(300, cluster.execCommand(NODE, List.of(command.split(" "))));
-    JsonNode jobs = new ObjectMapper().readTree(output.toFile()).path("jobs");
-    assertThat(jobs).isNotEmpty().allMatch(job -> job.path("error").asInt() == 0);
-    return jobs;
+    return Fio.run(cluster, NODE, work, arguments);
   }
 }

@@ -2,10 +2,9 @@ package io.ashlar.sanity.loops;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
@@ -129,8 +128,7 @@ final class DiskClassesBenchmark {
             0,
             CsiVolume.BLOCK,
             Map.of("ashlar.io/disk-class", diskClass));
-    volume.attach(NODE);
-    volume.mount(NODE);
+    attachAndMount(volume, NODE);
     return " --name=" + diskClass + " --filename=" + volume.target(NODE);
   }
 
@@ -148,13 +146,6 @@ final class DiskClassesBenchmark {
   }
 
   private JsonNode fio(String arguments) throws Exception {
-    Path output = work.resolve("fio.json");
-    String command =
-        "fio --output-format=json --output=%s --ioengine=libaio --direct=1 %s"
-            .formatted(output, arguments);
-    Commands.run(300, cluster.execCommand(NODE, List.of(command.split(" "))));
-    JsonNode jobs = new ObjectMapper().readTree(output.toFile()).path("jobs");
-    assertThat(jobs).isNotEmpty().allMatch(job -> job.path("error").asInt() == 0);
-    return jobs;
+    return Fio.run(cluster, NODE, work, arguments);
   }
 }

@@ -2,11 +2,10 @@ package io.ashlar.sanity.loops;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Tier;
@@ -54,13 +53,8 @@ final class ForwardingBenchmark {
   @BeforeEach
   void start() throws Exception {
     volume = CsiVolume.createShared(cluster, "disk", 128 << 20, Map.of("ashlar.io/replicas", "1"));
-    use("node1");
-    use("node2");
-  }
-
-  private void use(String node) throws Exception {
-    volume.attach(node);
-    volume.mount(node);
+    attachAndMount(volume, "node1");
+    attachAndMount(volume, "node2");
   }
 
   @Test
@@ -102,7 +96,7 @@ final class ForwardingBenchmark {
       volume.detach(leaving);
       assertThat(writes.isDone()).as("the load ended before the move").isFalse();
       double longest = writes.get().at("/write/lat_ns/max").asDouble() / 1e9;
-      use(leaving);
+      attachAndMount(volume, leaving);
       return longest;
     }
   }
@@ -117,13 +111,7 @@ final class ForwardingBenchmark {
   }
 
   private JsonNode fio(String node, String arguments) throws Exception {
-    Path output = work.resolve("fio.json");
-    String command =
-        "fio --name=bench --output-format=json --output=%s --ioengine=libaio --direct=1 --filename=%s %s"
-            .formatted(output, volume.target(node), arguments);
-    Commands.run(300, cluster.execCommand(node, List.of(command.split(" "))));
-    JsonNode job = new ObjectMapper().readTree(output.toFile()).at("/jobs/0");
-    assertThat(job.path("error").asInt(-1)).isZero();
-    return job;
+    String job = "--name=bench --filename=%s %s".formatted(volume.target(node), arguments);
+    return Fio.run(cluster, node, work, job).path(0);
   }
 }

@@ -8,7 +8,6 @@ import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.DeleteSnapshotRequest;
 import io.ashlar.csi.v1.GroupControllerGrpc;
 import io.ashlar.csi.v1.Snapshot;
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.Leftovers;
@@ -151,17 +150,15 @@ abstract class VolumeScenario {
 
   /** Runs a script on {@link #NODE}: $pod is the target path, and $device the volume's device. */
   static String sh(PodVolume volume, String script) throws IOException, InterruptedException {
-    return Commands.run(
-        TIMEOUT.toSeconds(),
-        cluster.execCommand(
-            NODE,
-            List.of(
-                "env",
-                "pod=" + volume.path(NODE, POD),
-                "device=" + cluster.folder(NODE).resolve("dev", volume.id()),
-                "bash",
-                "-ec",
-                script)));
+    return cluster.exec(
+        TIMEOUT,
+        NODE,
+        "env",
+        "pod=" + volume.path(NODE, POD),
+        "device=" + cluster.folder(NODE).resolve("dev", volume.id()),
+        "bash",
+        "-ec",
+        script);
   }
 
   /** Replaces a tool in the mount namespace of {@link #NODE}. $real is the original. */

@@ -155,18 +155,14 @@ final class MonitoringTest {
     Path file = TOP.resolve("docs/reference/metrics.md");
     String page =
         MetricsReference.withTable(
-            Files.readString(file), "Controller", scrape("10.77.0.100:7432"));
-    page = MetricsReference.withTable(page, "Node", scrape("10.77.0.1:7435"));
+            Files.readString(file), "Controller", cluster.metrics("controller"));
+    page = MetricsReference.withTable(page, "Node", cluster.metrics("node1"));
     if (Boolean.getBoolean("ashlar.update")) {
       Files.writeString(file, page);
     }
     assertThat(file)
         .as("regenerate it with: deploy/dev/lib/scenario MonitoringTest -Dashlar.update=true")
         .hasContent(page);
-  }
-
-  private static String scrape(String address) throws Exception {
-    return cluster.exec("controller", "curl", "-sf", "http://" + address + "/metrics");
   }
 
   @Test

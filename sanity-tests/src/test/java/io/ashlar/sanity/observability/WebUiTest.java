@@ -1,6 +1,8 @@
 package io.ashlar.sanity.observability;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
 import static io.ashlar.sanity.observability.SampleVolumes.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -82,8 +84,7 @@ final class WebUiTest {
   /** Returns where node1 has mounted the volume. */
   private Path createLedgerAndLoseAFile(TestCluster cluster) throws Exception {
     CsiVolume ledger = CsiVolume.create(cluster, "ledger", 64 * MIB, 2, CsiVolume.EXT4);
-    ledger.attach("node1");
-    ledger.mount("node1");
+    attachAndMount(ledger, "node1");
     Path files = ledger.target("node1");
     Path report = files.resolve("reports/march.csv");
     cluster.exec("node1", "mkdir", report.getParent().toString());
@@ -162,11 +163,9 @@ final class WebUiTest {
 
   /** Attaches the volume for one shell script, which gets the device as $0. */
   private static String use(TestCluster cluster, CsiVolume volume, String script) throws Exception {
-    volume.attach("node1");
-    volume.mount("node1");
+    attachAndMount(volume, "node1");
     String output = cluster.exec("node1", "sh", "-c", script, volume.target("node1").toString());
-    volume.unmount("node1");
-    volume.detach("node1");
+    unmountAndDetach(volume, "node1");
     return output;
   }
 

@@ -2,6 +2,8 @@ package io.ashlar.sanity.recovery;
 
 import static io.ashlar.sanity.cluster.Report.say;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -76,8 +78,7 @@ final class ClusterRecoverTest {
               1,
               CsiVolume.EXT4,
               Map.of("ashlar.io/encryption", encryption));
-      volume.attach("node1");
-      volume.mount("node1");
+      attachAndMount(volume, "node1");
       write(volume, "first");
       volume.takeSnapshot("of-" + volume.id());
       volumes.add(volume);
@@ -111,12 +112,10 @@ final class ClusterRecoverTest {
   }
 
   private String readOnStaleNode(CsiVolume volume) throws Exception {
-    volume.attach("node2");
-    volume.mount("node2");
+    attachAndMount(volume, "node2");
     String word = cluster.exec("node2", "cat", volume.target("node2") + "/file").strip();
     cluster.cli("volume", "get", volume.id(), "--wait");
-    volume.unmount("node2");
-    volume.detach("node2");
+    unmountAndDetach(volume, "node2");
     return word;
   }
 
