@@ -58,19 +58,8 @@ abstract class AccidentScenario extends KubernetesScenario {
     return "http://" + minio.address();
   }
 
-  final void createBucketSecret() throws Exception {
-    kube.apply(
-        """
-        apiVersion: v1
-        kind: Secret
-        metadata: {name: ashlar-backup}
-        stringData: {AWS_ACCESS_KEY_ID: %s, AWS_SECRET_ACCESS_KEY: %s}
-        """
-            .formatted(ClusterMinio.ACCESS_KEY, ClusterMinio.SECRET_KEY));
-  }
-
   final void addTarget() throws Exception {
-    createBucketSecret();
+    minio.createSecret();
     terminal.run(
         "ashlar backup target set offsite s3://backups/production --secret ashlar-backup --endpoint"
             + " "
@@ -128,9 +117,7 @@ abstract class AccidentScenario extends KubernetesScenario {
   }
 
   final String inShop(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("-n", "shop"));
-    command.addAll(List.of(arguments));
-    return kube.kubectl(command.toArray(String[]::new));
+    return kubectlIn("shop", arguments);
   }
 
   final String inPod(String script) throws Exception {
@@ -165,14 +152,9 @@ abstract class AccidentScenario extends KubernetesScenario {
     assertThat(inPod("cat /data/uploads/report.pdf")).isEqualTo(REPORT);
   }
 
-  final void deleteNamespace() throws Exception {
-    kube.kubectl("delete", "namespace", "shop", "--wait=false");
-    await("the namespace is gone", () -> kube.field("namespace/shop", ".metadata.name").isEmpty());
-  }
-
   /** Leaves the installation as the next scenario expects it. */
   final void closeShop() throws Exception {
-    deleteNamespace();
+    deleteNamespace("shop");
     await("the volumes are in the trash", () -> !ashlar("volume", "list").contains("shop/"));
     ashlar("backup", "target", "delete", "offsite");
     ashlar("trash", "purge", "--all", "--snapshots", "--yes");

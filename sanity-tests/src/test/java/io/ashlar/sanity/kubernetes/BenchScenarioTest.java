@@ -3,11 +3,9 @@ package io.ashlar.sanity.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import io.ashlar.sanity.internal.checks.Check.Sharing;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** {@code kubectl ashlar bench}. */
@@ -30,9 +28,10 @@ final class BenchScenarioTest extends KubernetesScenario {
         reclaimPolicy: Retain
         parameters: {ashlar.io/keep-deleted: 24h}
         """);
-    assertThatThrownBy(() -> bench("--storage-class", "absent")).hasMessageContaining("measured");
+    assertThatThrownBy(() -> plugin("bench", "--storage-class", "absent"))
+        .hasMessageContaining("measured");
 
-    assertThat(bench("--storage-class", "measured", "--size", "64M", "--seconds", "4"))
+    assertThat(plugin("bench", "--storage-class", "measured", "--size", "64M", "--seconds", "4"))
         .containsPattern("random read, QD32 +[1-9]")
         .containsPattern("QD\\d+: ")
         .doesNotContain("No diagnosis");
@@ -42,15 +41,5 @@ final class BenchScenarioTest extends KubernetesScenario {
         () -> !kube.kubectl("get", "jobs,pv", "-A").contains("ashlar-bench"));
     assertThat(ashlar("volume", "list") + ashlar("trash", "list")).doesNotContain("ashlar-bench");
     kube.kubectl("delete", "storageclass", "measured");
-  }
-
-  private String bench(String... options) throws Exception {
-    String path =
-        "PATH=%s/bin:%s:%s/deploy/package"
-            .formatted(System.getenv("ASHLAR_KUBERNETES_DIR"), System.getenv("PATH"), kube.top());
-    return Commands.run(
-        600,
-        Stream.concat(Stream.of("env", path, "kubectl", "ashlar", "bench"), Stream.of(options))
-            .toList());
   }
 }

@@ -47,7 +47,7 @@ final class BlockSharingTest extends KubernetesScenario {
     for (String pod : List.of(source, target)) {
       await(
           pod + " sees the new size",
-          () -> shell(pod, "blockdev --getsize64 /disk").equals("134217728"));
+          () -> shellIn(pod, "blockdev --getsize64 /disk").equals("134217728"));
     }
 
     volumes.awaitInSync(volume, "2/2", SETTLE.toSeconds());
@@ -124,19 +124,15 @@ final class BlockSharingTest extends KubernetesScenario {
         "jsonpath={.items[*].metadata.name}");
   }
 
-  private String shell(String pod, String command) throws Exception {
-    return kube.kubectl("exec", pod, "--", "sh", "-ec", command).strip();
-  }
-
   private void write(String pod, int sector, String text) throws Exception {
-    shell(
+    shellIn(
         pod,
         "echo %s | dd of=/disk bs=512 seek=%d oflag=direct conv=sync,fsync status=none"
             .formatted(text, sector));
   }
 
   private String read(String pod, int sector) throws Exception {
-    return shell(
+    return shellIn(
         pod,
         "dd if=/disk bs=512 skip=%d count=1 iflag=direct status=none | head -n 1"
             .formatted(sector));

@@ -117,10 +117,6 @@ final class CloudDisksTest extends KubernetesScenario {
     return kube.kubectl("exec", "deploy/slow", "--", "cat", "/data/last");
   }
 
-  private void awaitDrain(String node) throws Exception {
-    await("the drain ends", () -> drain(node, 110).contains("drained"));
-  }
-
   private void install() throws Exception {
     kube.kubectl("label", "node", Kube.CONTROL_PLANE, "ashlar.io/computeonly-");
     installation.install(

@@ -154,13 +154,9 @@ final class CloudNativePgTest extends EcosystemScenario {
         "apply", "--server-side", "-f", load("cloudnative-pg").resolve("manifests").toString());
     ensureInstalled();
     createNamespace(namespace);
+    minio.createSecret();
     kube.apply(
         """
-        apiVersion: v1
-        kind: Secret
-        metadata: {name: ashlar-backup}
-        stringData: {AWS_ACCESS_KEY_ID: %s, AWS_SECRET_ACCESS_KEY: %s}
-        ---
         apiVersion: ashlar.io/v1alpha1
         kind: AshlarBackupTarget
         metadata: {name: offsite}
@@ -172,7 +168,7 @@ final class CloudNativePgTest extends EcosystemScenario {
         provisioner: csi.ashlar.io
         parameters: {ashlar.io/restore-from: offsite}
         """
-            .formatted(ClusterMinio.ACCESS_KEY, ClusterMinio.SECRET_KEY, minio.address()));
+            .formatted(minio.address()));
   }
 
   private void applyDatabase() throws Exception {

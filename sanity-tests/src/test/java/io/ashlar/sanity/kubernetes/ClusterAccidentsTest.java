@@ -76,7 +76,7 @@ final class ClusterAccidentsTest extends AccidentScenario {
     newCluster(); // and the kit is lost too
     restoreKey();
     install();
-    createBucketSecret();
+    minio.createSecret();
     terminal.run(page.next("target set"));
     terminal.run(create);
     terminal.run(restore);

@@ -53,6 +53,18 @@ final class ClusterMinio {
     }
   }
 
+  /** Creates the Secret {@code ashlar-backup}, with the server's credentials. */
+  void createSecret() throws Exception {
+    kube.apply(
+        """
+        apiVersion: v1
+        kind: Secret
+        metadata: {name: ashlar-backup}
+        stringData: {AWS_ACCESS_KEY_ID: %s, AWS_SECRET_ACCESS_KEY: %s}
+        """
+            .formatted(ACCESS_KEY, SECRET_KEY));
+  }
+
   /** Runs {@code mc}, which knows the server as {@code s3}. */
   String client(String... arguments) throws Exception {
     return Commands.run(120, inside("mc", arguments));

@@ -3,7 +3,6 @@ package io.ashlar.sanity.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.sanity.backup.S3Server;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
@@ -132,8 +131,7 @@ final class ClusterRebuildTest extends KubernetesScenario {
   private Map<String, JsonNode> backupsAfter(Instant time) throws Exception {
     Map<String, Map<String, JsonNode>> groups = new HashMap<>();
     Map<String, JsonNode> newest = Map.of();
-    for (JsonNode backup :
-        new ObjectMapper().readTree(ashlar("backup", "list", "-o", "json")).path("items")) {
+    for (JsonNode backup : ashlarJson("backup", "list").path("items")) {
       if (backup.path("state").asText().equals("ready")
           && Instant.parse(backup.path("createdAt").asText()).isAfter(time)) {
         Map<String, JsonNode> group =

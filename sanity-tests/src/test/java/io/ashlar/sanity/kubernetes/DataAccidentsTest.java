@@ -131,7 +131,7 @@ final class DataAccidentsTest extends AccidentScenario {
   private void deletedNamespace() throws Exception {
     ManualSection page = section("A deleted namespace");
     addOrder();
-    deleteNamespace();
+    deleteNamespace("shop");
     // The replacements have left several volumes of the claim in the trash.
     assertThatThrownBy(() -> terminal.run("ashlar trash restore shop/data"))
         .hasMessageContainingAll("one of the ids", "Repeat the request with the ID");

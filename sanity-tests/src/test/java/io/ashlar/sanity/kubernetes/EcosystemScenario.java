@@ -1,7 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.sanity.cluster.Commands;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,8 +42,7 @@ abstract class EcosystemScenario extends KubernetesScenario {
 
   /** kubectl in the application's namespace. */
   final String app(String... arguments) throws Exception {
-    return kube.kubectl(
-        Stream.concat(Stream.of("-n", namespace), Stream.of(arguments)).toArray(String[]::new));
+    return kubectlIn(namespace, arguments);
   }
 
   final String field(String object, String path) throws Exception {
@@ -52,8 +50,7 @@ abstract class EcosystemScenario extends KubernetesScenario {
   }
 
   final String fieldIn(String where, String object, String path) throws Exception {
-    return kube.kubectl(
-        "-n", where, "get", object, "--ignore-not-found", "-o", "jsonpath={" + path + "}");
+    return kubectlIn(where, "get", object, "--ignore-not-found", "-o", "jsonpath={" + path + "}");
   }
 
   /** Like {@link #await}, but polls less often, which leaves the CPU to the programs. */
@@ -70,11 +67,7 @@ abstract class EcosystemScenario extends KubernetesScenario {
 
   /** The items that a list command of the CLI prints. */
   final List<JsonNode> listed(String noun) throws Exception {
-    return new ObjectMapper()
-        .readTree(ashlar(noun, "list", "-o", "json"))
-        .path("items")
-        .valueStream()
-        .toList();
+    return ashlarJson(noun, "list").path("items").valueStream().toList();
   }
 
   /** The Deployment {@code app}, which mounts each claim at a directory of its name. */

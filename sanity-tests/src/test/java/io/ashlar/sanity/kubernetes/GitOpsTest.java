@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -184,8 +183,6 @@ final class GitOpsTest extends KubernetesScenario {
   }
 
   private String inAshlar(String... arguments) throws Exception {
-    return kube.kubectl(
-        Stream.concat(Stream.of("--namespace=ashlar"), Stream.of(arguments))
-            .toArray(String[]::new));
+    return kubectlIn("ashlar", arguments);
   }
 }

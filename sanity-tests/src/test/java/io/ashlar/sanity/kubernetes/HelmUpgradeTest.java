@@ -138,9 +138,8 @@ final class HelmUpgradeTest extends KubernetesScenario {
   }
 
   private List<Long> poolBytes() throws Exception {
-    return new ObjectMapper()
-        .readTree(ashlar("node", "list", "-o", "json")).findValues("totalBytes").stream()
-            .map(JsonNode::asLong)
-            .toList();
+    return ashlarJson("node", "list").findValues("totalBytes").stream()
+        .map(JsonNode::asLong)
+        .toList();
   }
 }

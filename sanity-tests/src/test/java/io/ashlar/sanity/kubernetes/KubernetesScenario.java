@@ -3,6 +3,8 @@ package io.ashlar.sanity.kubernetes;
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.internal.fixture.Checkout;
 import java.nio.file.Path;
@@ -82,16 +84,52 @@ abstract class KubernetesScenario {
     var _ = leaderNode(); // the Lease may still name a deleted pod
 
     return kube.kubectl(
-        Stream.concat(
-                Stream.of("exec", leader(), "-c", "controller", "--", "ashlar"),
-                Stream.of(arguments))
-            .toArray(String[]::new));
+        concat(List.of("exec", leader(), "-c", "controller", "--", "ashlar"), arguments));
+  }
+
+  /** What the command prints with {@code -o json}. */
+  final JsonNode ashlarJson(String... arguments) throws Exception {
+    return new ObjectMapper().readTree(ashlar(concat(List.of(arguments), "-o", "json")));
+  }
+
+  /** Runs {@code kubectl ashlar} on the host, and prints and returns its output. */
+  final String plugin(String... arguments) throws Exception {
+    String output = Commands.run(600, pluginCommand(arguments));
+    say("$ ashlar " + String.join(" ", arguments) + "\n" + output);
+    return output;
+  }
+
+  final List<String> pluginCommand(String... arguments) {
+    String path =
+        "PATH=%s/bin:%s:%s/deploy/package"
+            .formatted(System.getenv("ASHLAR_KUBERNETES_DIR"), System.getenv("PATH"), kube.top());
+    return List.of(concat(List.of("env", path, "kubectl", "ashlar"), arguments));
   }
 
   /** Runs a script on the host, where kubectl has Ashlar's plugin. */
   final String withPlugin(String script) throws Exception {
     return Checkout.shell(
         "PATH=$ASHLAR_KUBERNETES_DIR/bin:$PATH:%s/deploy/package; %s", kube.top(), script);
+  }
+
+  final String kubectlIn(String namespace, String... arguments) throws Exception {
+    return kube.kubectl(concat(List.of("-n", namespace), arguments));
+  }
+
+  /** Runs a shell script with errexit in a pod. */
+  final String shellIn(String pod, String script) throws Exception {
+    return kube.kubectl("exec", pod, "--", "sh", "-ec", script);
+  }
+
+  static String[] concat(List<String> first, String... more) {
+    return Stream.concat(first.stream(), Stream.of(more)).toArray(String[]::new);
+  }
+
+  final void deleteNamespace(String namespace) throws Exception {
+    kube.kubectl("delete", "namespace", namespace, "--wait=false");
+    await(
+        "the namespace is gone",
+        () -> kube.field("namespace/" + namespace, ".metadata.name").isEmpty());
   }
 
   final boolean isReady(String node) throws Exception {
@@ -139,12 +177,14 @@ abstract class KubernetesScenario {
         "--timeout=" + seconds + "s");
   }
 
+  /** Repeats the drain until it ends. Returns the seconds that it took. */
+  final double awaitDrain(String node) throws Exception {
+    return await("the drain ends", () -> drain(node, 110).contains("drained"));
+  }
+
   /** As a node pool does: the new machine has the old name and blank disks. */
   final void drainAndReplace(String node) throws Exception {
-    say(
-        line(
-            "  %s drained in %.1f s",
-            node, await("the drain ends", () -> drain(node, 110).contains("drained"))));
+    say(line("  %s drained in %.1f s", node, awaitDrain(node)));
     kube.kubectl("delete", "node", node);
     kube.machine("poweroff", node);
     kube.machine("wipe", node);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -172,10 +171,7 @@ final class MachineAccidentsTest extends AccidentScenario {
   }
 
   private String diskId(String node, String path) throws Exception {
-    for (JsonNode disk :
-        new ObjectMapper()
-            .readTree(ashlar("disk", "list", "--node", node, "-o", "json"))
-            .findParents("path")) {
+    for (JsonNode disk : ashlarJson("disk", "list", "--node", node).findParents("path")) {
       if (disk.path("path").asText().equals(path)) {
         return disk.path("id").asText();
       }

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -302,17 +301,18 @@ final class MigrationScenarioTest extends KubernetesScenario {
   }
 
   private String exec(String app, String script) throws Exception {
-    return kube.kubectl("exec", runningPod(app), "--", "sh", "-ec", script);
+    return shellIn(runningPod(app), script);
   }
 
   private String migrate(String claim, String... options) throws Exception {
-    String output = Commands.run(600, command(claim, options));
-    System.out.println(output);
-    return output;
+    return plugin(concat(List.of("migrate", "default/" + claim), options));
   }
 
   private void killMigrationAt(String step, String claim) throws Exception {
-    Process process = new ProcessBuilder(command(claim, "--yes")).redirectErrorStream(true).start();
+    Process process =
+        new ProcessBuilder(pluginCommand("migrate", "default/" + claim, "--yes"))
+            .redirectErrorStream(true)
+            .start();
     try {
       assertThat(
               process
@@ -325,15 +325,5 @@ final class MigrationScenarioTest extends KubernetesScenario {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly().waitFor();
     }
-  }
-
-  private List<String> command(String claim, String... options) {
-    String path =
-        "PATH=%s/bin:%s:%s/deploy/package"
-            .formatted(System.getenv("ASHLAR_KUBERNETES_DIR"), System.getenv("PATH"), kube.top());
-    return Stream.concat(
-            Stream.of("env", path, "kubectl", "ashlar", "migrate", "default/" + claim),
-            Stream.of(options))
-        .toList();
   }
 }

@@ -118,13 +118,9 @@ final class MirrorFailbackTest extends KubernetesScenario {
       new Installation(cluster)
           .install(cluster.top(), NO_WARM_UP, "pool.fileSize=2G,nfsGateway.enabled=false");
       takeServer();
+      minio.createSecret();
       cluster.apply(
           """
-          apiVersion: v1
-          kind: Secret
-          metadata: {name: ashlar-backup}
-          stringData: {AWS_ACCESS_KEY_ID: %s, AWS_SECRET_ACCESS_KEY: %s}
-          ---
           apiVersion: ashlar.io/v1alpha1
           kind: AshlarBackupTarget
           metadata: {name: offsite}
@@ -140,7 +136,7 @@ final class MirrorFailbackTest extends KubernetesScenario {
           metadata: {name: shop}
           spec: {target: offsite, namespace: default, role: %s}
           """
-              .formatted(ClusterMinio.ACCESS_KEY, ClusterMinio.SECRET_KEY, minio.address(), role));
+              .formatted(minio.address(), role));
     }
 
     private void takeServer() throws Exception {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.sanity.backup.S3Server;
-import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import io.ashlar.sanity.internal.checks.Check.Sharing;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -68,7 +66,7 @@ final class OperationsScenarioTest extends KubernetesScenario {
     for (String pod : pods) {
       write(pod, "good");
     }
-    run(
+    plugin(
         "snapshot",
         "create",
         "trio-good",
@@ -85,11 +83,11 @@ final class OperationsScenarioTest extends KubernetesScenario {
     exec("trio-2", "touch /data/busy");
     FutureTask<String> first =
         new FutureTask<>(
-            () -> run("volume", "rewind", claim("data-trio-2"), "--to", "trio-good", "--yes"));
+            () -> plugin("volume", "rewind", claim("data-trio-2"), "--to", "trio-good", "--yes"));
     Thread.ofVirtual().start(first);
     awaitShutdown("trio-2");
-    assertThat(run("operation", "list")).contains("data-trio-2", "pod trio-2 to stop");
-    assertThat(run("volume", "rewind", claim("data-trio-1"), "--to", "trio-good", "--yes"))
+    assertThat(plugin("operation", "list")).contains("data-trio-2", "pod trio-2 to stop");
+    assertThat(plugin("volume", "rewind", claim("data-trio-1"), "--to", "trio-good", "--yes"))
         .contains("is rewound");
     finishShutdown("trio-2");
     assertThat(first.get()).contains("is rewound");
@@ -98,7 +96,7 @@ final class OperationsScenarioTest extends KubernetesScenario {
 
     write("trio-1", "later");
     String output =
-        run("volume", "rewind", "-n", namespace(), "-l", "app=trio", "--to", "0s ago", "--yes");
+        plugin("volume", "rewind", "-n", namespace(), "-l", "app=trio", "--to", "0s ago", "--yes");
     assertThat(read(pods)).containsOnly("good");
 
     undo(output);
@@ -137,10 +135,10 @@ final class OperationsScenarioTest extends KubernetesScenario {
         """
             .formatted(leaderNode()));
     exec("deployment/device", "echo good >/dev/data");
-    run("snapshot", "create", "device-good", "--volume", claim("device"));
+    plugin("snapshot", "create", "device-good", "--volume", claim("device"));
     exec("deployment/device", "echo late >/dev/data");
 
-    String output = run("volume", "rewind", claim("device"), "--to", "device-good", "--yes");
+    String output = plugin("volume", "rewind", claim("device"), "--to", "device-good", "--yes");
     assertThat(exec("deployment/device", "head -c 4 /dev/data")).isEqualTo("good");
 
     undo(output);
@@ -202,9 +200,9 @@ final class OperationsScenarioTest extends KubernetesScenario {
                 name,
                 storageClass));
     write("deployment/" + name, "good");
-    run("snapshot", "create", name + "-good", "--volume", claim(name));
+    plugin("snapshot", "create", name + "-good", "--volume", claim(name));
     write("deployment/" + name, "bad");
-    String output = run("volume", "rewind", claim(name), "--to", name + "-good", "--yes");
+    String output = plugin("volume", "rewind", claim(name), "--to", name + "-good", "--yes");
     assertThat(read("deployment/" + name)).isEqualTo("good");
     return output;
   }
@@ -218,18 +216,18 @@ final class OperationsScenarioTest extends KubernetesScenario {
     kube.kubectl("wait", "--for=delete", volume, "--timeout=2m");
     write("solo-0", "empty");
     String uid = kube.field("pvc/data-solo-0", ".metadata.uid");
-    assertThatThrownBy(() -> run("trash", "restore", claim("data-solo-0")))
+    assertThatThrownBy(() -> plugin("trash", "restore", claim("data-solo-0")))
         .hasMessageContaining("--replace");
 
     cancelAReplacement();
-    String output = run("trash", "restore", claim("data-solo-0"), "--replace", "--yes");
+    String output = plugin("trash", "restore", claim("data-solo-0"), "--replace", "--yes");
 
     assertThat(read("solo-0")).isEqualTo("orders end");
     assertThat(kube.field("pvc/data-solo-0", ".metadata.uid")).isEqualTo(uid);
     assertThat(output).contains("To undo this");
 
     // The displaced volume has lost the name of its PersistentVolume, but none of its data.
-    run("trash", "restore", claim("data-solo-0"), "--claim", "data-solo-1");
+    plugin("trash", "restore", claim("data-solo-0"), "--claim", "data-solo-1");
     kube.kubectl("scale", "statefulset/solo", "--replicas=2");
     assertThat(read("solo-1")).isEqualTo("empty end end");
   }
@@ -239,12 +237,13 @@ final class OperationsScenarioTest extends KubernetesScenario {
     Matcher id =
         Pattern.compile("replace-[0-9a-f]+")
             .matcher(
-                run("trash", "restore", claim("data-solo-0"), "--replace", "--yes", "--no-wait"));
+                plugin(
+                    "trash", "restore", claim("data-solo-0"), "--replace", "--yes", "--no-wait"));
     assertThat(id.find()).isTrue();
     awaitShutdown("solo-0");
-    assertThat(run("operation", "get", id.group())).contains("pod solo-0 to stop");
-    run("operation", "cancel", id.group());
-    assertThatThrownBy(() -> run("operation", "wait", id.group()))
+    assertThat(plugin("operation", "get", id.group())).contains("pod solo-0 to stop");
+    plugin("operation", "cancel", id.group());
+    assertThatThrownBy(() -> plugin("operation", "wait", id.group()))
         .hasMessageContaining("it was cancelled");
     finishShutdown("solo-0");
     await(
@@ -277,11 +276,13 @@ final class OperationsScenarioTest extends KubernetesScenario {
           """
               .formatted(s3.https(), Files.readString(s3.certificate()).indent(4)));
       write("kept-0", "monday");
-      run("backup", "create", "monday", "--volume", claim("data-kept-0"), "--target", "operations");
+      plugin(
+          "backup", "create", "monday", "--volume", claim("data-kept-0"), "--target", "operations");
       write("kept-0", "tuesday");
 
       String output =
-          run("backup", "restore", "monday", "--claim", claim("data-kept-0"), "--replace", "--yes");
+          plugin(
+              "backup", "restore", "monday", "--claim", claim("data-kept-0"), "--replace", "--yes");
       assertThat(read("kept-0")).isEqualTo("monday");
 
       undo(output);
@@ -329,23 +330,10 @@ final class OperationsScenarioTest extends KubernetesScenario {
     return namespace() + "/" + name;
   }
 
-  private String run(String... arguments) throws Exception {
-    String path =
-        "PATH=%s/bin:%s:%s/deploy/package"
-            .formatted(System.getenv("ASHLAR_KUBERNETES_DIR"), System.getenv("PATH"), kube.top());
-    String output =
-        Commands.run(
-            600,
-            Stream.concat(Stream.of("env", path, "kubectl", "ashlar"), Stream.of(arguments))
-                .toList());
-    System.out.println("$ ashlar " + String.join(" ", arguments) + "\n" + output);
-    return output;
-  }
-
   private void undo(String output) throws Exception {
     Matcher command = Pattern.compile("To undo this: .*ashlar (.*)").matcher(output);
     assertThat(command.find()).as(output).isTrue();
-    run((command.group(1) + " --yes").split(" "));
+    plugin((command.group(1) + " --yes").split(" "));
   }
 
   private void write(String pod, String text) throws Exception {
@@ -377,6 +365,6 @@ final class OperationsScenarioTest extends KubernetesScenario {
               return kube.kubectl("exec", pod, "--", "echo", "up").contains("up");
             });
     System.out.printf("%s runs after %.0f s%n", pod, seconds);
-    return kube.kubectl("exec", pod, "--", "sh", "-ec", script).strip();
+    return shellIn(pod, script);
   }
 }

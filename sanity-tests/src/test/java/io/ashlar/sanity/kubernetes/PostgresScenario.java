@@ -53,15 +53,8 @@ abstract class PostgresScenario extends KubernetesScenario {
     await("PostgreSQL responds", () -> sql(namespace, "select 1").equals("1"));
   }
 
-  final void deleteNamespace(String namespace) throws Exception {
-    kube.kubectl("delete", "namespace", namespace, "--wait=false");
-    await(
-        "the namespace is gone",
-        () -> kube.field("namespace/" + namespace, ".metadata.name").isEmpty());
-  }
-
   final String claimField(String namespace, String claim, String path) throws Exception {
-    return kube.kubectl("-n", namespace, "get", "pvc/" + claim, "-o", "jsonpath={" + path + "}");
+    return kubectlIn(namespace, "get", "pvc/" + claim, "-o", "jsonpath={" + path + "}");
   }
 
   final String sql(String namespace, String statement) throws Exception {
@@ -69,20 +62,18 @@ abstract class PostgresScenario extends KubernetesScenario {
   }
 
   final String sql(String namespace, String pod, String statement) throws Exception {
-    return kube.kubectl(
-            "-n",
-            namespace,
-            "exec",
-            pod,
-            "--",
-            "psql",
-            "-h",
-            "/tmp",
-            "-U",
-            "postgres",
-            "-qAt",
-            "-c",
-            statement)
-        .strip();
+    return kubectlIn(
+        namespace,
+        "exec",
+        pod,
+        "--",
+        "psql",
+        "-h",
+        "/tmp",
+        "-U",
+        "postgres",
+        "-qAt",
+        "-c",
+        statement);
   }
 }

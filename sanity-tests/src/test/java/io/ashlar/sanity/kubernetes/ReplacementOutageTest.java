@@ -152,6 +152,6 @@ final class ReplacementOutageTest extends KubernetesScenario {
               && !isTerminating(pods.getFirst())
               && kube.field("pod/" + pods.getFirst(), ".status.phase").equals("Running");
         });
-    return kube.kubectl("exec", pods().getFirst(), "--", "sh", "-ec", script).strip();
+    return shellIn(pods().getFirst(), script);
   }
 }
