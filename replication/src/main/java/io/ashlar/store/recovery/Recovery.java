@@ -28,6 +28,7 @@ import io.ashlar.store.map.MapCache;
 import io.ashlar.store.map.Place;
 import io.ashlar.store.read.IndexPageIo;
 import io.ashlar.store.recovery.LogMerge.Replayed;
+import io.ashlar.store.recovery.LogSearch.LogSegment;
 import io.ashlar.store.replica.ReplicaContent;
 import io.ashlar.store.segment.Segments;
 import java.io.IOException;
@@ -38,11 +39,9 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Crash recovery: loads the last checkpoint, closes segments that were left open, and replays the
@@ -51,20 +50,6 @@ import java.util.stream.IntStream;
  * thread, which has exclusive use of the disk.
  */
 public final class Recovery {
-  /**
-   * The search ends after this many unused segments in a row. Segments are opened in free-list
-   * order, and a crash can leave one per stream without a complete batch.
-   */
-  private static final int UNUSED_SEGMENTS_MAX = 8;
-
-  /** A segment that was written to after the checkpoint. */
-  private record LogSegment(
-      int segment,
-      long sequence,
-      long generation,
-      List<LogEntry> entries,
-      SegmentScanner.Scan scan) {}
-
   private final Disk disk;
   private final PayloadPool pool;
   private final Superblock superblock;
@@ -233,7 +218,10 @@ public final class Recovery {
       LogMerge log = new LogMerge(record.lsn());
       found.forEach(
           one ->
-              log.add(one.segment, one.entries, one.scan == null ? List.of() : one.scan.metas()));
+              log.add(
+                  one.segment(),
+                  one.entries(),
+                  one.scan() == null ? List.of() : one.scan().metas()));
       LogReplay replay = new LogReplay(segments, cache, contents, this::apply);
       replay.run(log);
       stats = new Stats(found.size(), replay.entries());
@@ -327,13 +315,10 @@ public final class Recovery {
   // ---- log replay
 
   private List<LogSegment> findLogSegments(SegmentWindow window) throws IOException {
-    List<LogSegment> all = scanCandidates(window);
-    List<LogSegment> found = all.stream().filter(one -> !isOrphan(one, all)).toList();
-    checkSequences(found);
-    checkTail(found);
+    List<LogSegment> found = new LogSearch(window, superblock, record, segments, tailMarks).find();
     for (LogSegment one : found) {
-      if (segments.state(one.segment) == Segments.State.FREE) {
-        segments.restoreUsed(one.segment, one.sequence, 0, record.lsn());
+      if (segments.state(one.segment()) == Segments.State.FREE) {
+        segments.restoreUsed(one.segment(), one.sequence(), 0, record.lsn());
       }
     }
     for (int segment = 0; segment < segments.count(); segment++) {
@@ -354,128 +339,21 @@ public final class Recovery {
     kept.sort(Comparator.comparingLong(LogSegment::sequence));
     for (int i = 0; i < kept.size(); i++) {
       LogSegment one = kept.get(i);
-      if (!chain.accept(one.segment, one.entries, one.scan == null)) {
-        var empty = new SegmentScanner.Scan(one.sequence, one.generation, 0, List.of(), List.of());
-        kept.set(i, new LogSegment(one.segment, one.sequence, one.generation, List.of(), empty));
+      if (!chain.accept(one.segment(), one.entries(), one.scan() == null)) {
+        var empty =
+            new SegmentScanner.Scan(one.sequence(), one.generation(), 0, List.of(), List.of());
+        kept.set(
+            i, new LogSegment(one.segment(), one.sequence(), one.generation(), List.of(), empty));
       }
     }
     lastLinkedLsn = chain.lastLinkedLsn();
     return kept;
   }
 
-  private List<LogSegment> scanCandidates(SegmentWindow window) throws IOException {
-    List<LogSegment> found = new ArrayList<>();
-    for (int segment = 0; segment < segments.count(); segment++) {
-      if (record.segments().states()[segment] == CheckpointRecord.OPEN) {
-        long mine = record.segments().sequences()[segment];
-        add(found, readSegment(window, segment, mine, mine, true));
-      }
-    }
-    int untouched = 0;
-    for (int segment : record.segments().free()) {
-      if (untouched == UNUSED_SEGMENTS_MAX) {
-        break;
-      }
-      boolean added =
-          add(
-              found,
-              readSegment(
-                  window, segment, record.lastSegment() + 1, Long.MAX_VALUE, untouched == 0));
-      untouched = added ? 0 : untouched + 1;
-    }
-    return found;
-  }
-
-  private static boolean add(List<LogSegment> all, LogSegment found) {
-    return found != null && all.add(found);
-  }
-
-  /**
-   * Detects an orphan. A power loss can keep a segment but lose so many before it that the next
-   * recovery stops short of it and reuses its sequence. It is then not part of the log.
-   */
-  private static boolean isOrphan(LogSegment one, List<LogSegment> all) {
-    return all.stream()
-        .anyMatch(other -> other.generation > one.generation && other.sequence <= one.sequence);
-  }
-
-  /** The segment's entries if its sequence is within the bounds, otherwise null. */
-  private LogSegment readSegment(
-      SegmentWindow window, int segment, long lowest, long highest, boolean expected)
-      throws IOException {
-    LogSegment closed = readSummary(window, segment);
-    if (closed != null && closed.sequence >= lowest && closed.sequence <= highest) {
-      return closed;
-    }
-    SegmentScanner scanner =
-        new SegmentScanner(window, superblock, segment, lowest, highest, record.lsn());
-    SegmentScanner.Scan scan = scanner.scan(tailMarks.endPages(), expected);
-    return scan.entries().isEmpty()
-        ? null
-        : new LogSegment(segment, scan.sequence(), scan.generation(), scan.entries(), scan);
-  }
-
-  /** Reads the segment's summary; null if it is missing or corrupt. */
-  private LogSegment readSummary(SegmentWindow window, int segment) throws IOException {
-    int pages = segments.segmentPages();
-    long diskId = superblock.identity().diskId();
-    ByteBuffer last = window.readExactly(segment, pages - 1, 1);
-    SegmentSummary.Header header = SegmentSummary.header(last, diskId, pages);
-    if (header == null) {
-      return null;
-    }
-    ByteBuffer summary = window.readExactly(segment, pages - header.pages(), header.pages());
-    List<LogEntry> entries = SegmentSummary.decode(summary, header);
-    return entries == null
-        ? null
-        : new LogSegment(segment, header.sequence(), header.generation(), entries, null);
-  }
-
-  private static void checkSequences(List<LogSegment> found) throws StoreOpenException {
-    List<LogSegment> sorted = new ArrayList<>(found);
-    sorted.sort(Comparator.comparingLong(LogSegment::sequence));
-    for (int i = 1; i < sorted.size(); i++) {
-      if (sorted.get(i).sequence == sorted.get(i - 1).sequence) {
-        throw new StoreOpenException(
-            "segments %s and %s both have sequence %s, so another program has written to"
-                + " the disk; check that no other machine shares it",
-            sorted.get(i - 1).segment, sorted.get(i).segment, sorted.get(i).sequence);
-      }
-    }
-  }
-
-  /** A corrupt header ends a scan early, and hides which acknowledged writes are lost. */
-  private void checkTail(List<LogSegment> found) throws StoreOpenException {
-    for (Map.Entry<Long, Integer> mark : tailMarks.endPages().entrySet()) {
-      long marked = mark.getKey();
-      boolean reached =
-          found.stream()
-              .filter(one -> one.sequence == marked)
-              .anyMatch(one -> one.scan == null || one.scan.endPage() >= mark.getValue());
-      if (!reached && needsReplay(marked)) {
-        throw new StoreOpenException(
-            "acknowledged writes are missing from the end of the log (segment sequence %s). If the"
-                + " disk was unplugged, reboot the node to recover as from a power loss; otherwise"
-                + " the disk's replicas must be rebuilt from other nodes",
-            marked);
-      }
-    }
-  }
-
-  private boolean needsReplay(long segmentSequence) {
-    CheckpointRecord.SegmentTable table = record.segments();
-    return segmentSequence > record.lastSegment()
-        || IntStream.range(0, segments.count())
-            .anyMatch(
-                i ->
-                    table.states()[i] == CheckpointRecord.OPEN
-                        && table.sequences()[i] == segmentSequence);
-  }
-
   private long lastSegment(List<LogSegment> found) {
     long last = record.lastSegment();
     for (LogSegment one : found) {
-      last = Math.max(last, one.sequence);
+      last = Math.max(last, one.sequence());
     }
     return last;
   }
@@ -487,8 +365,8 @@ public final class Recovery {
   private void closeOpen(List<LogSegment> found) throws IOException {
     disk.syncNow();
     for (LogSegment one : found) {
-      if (one.scan != null && reachesCheckpoint(one)) {
-        close(one.segment, one.scan);
+      if (one.scan() != null && reachesCheckpoint(one)) {
+        close(one.segment(), one.scan());
       }
     }
   }
@@ -496,14 +374,14 @@ public final class Recovery {
   /** If not, the segment gets no summary, which would hide its other blocks from the scrub. */
   private boolean reachesCheckpoint(LogSegment one) {
     for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
-      if (segments.segmentOf(piece.pageNumber()) == one.segment
-          && piece.pageNumber() >= segments.pageNumber(one.segment, one.scan.endPage())) {
+      if (segments.segmentOf(piece.pageNumber()) == one.segment()
+          && piece.pageNumber() >= segments.pageNumber(one.segment(), one.scan().endPage())) {
         return false;
       }
     }
-    long lastLsn = record.segments().closedAt()[one.segment];
-    return record.segments().states()[one.segment] != CheckpointRecord.OPEN
-        || one.entries.stream()
+    long lastLsn = record.segments().closedAt()[one.segment()];
+    return record.segments().states()[one.segment()] != CheckpointRecord.OPEN
+        || one.entries().stream()
             .anyMatch(it -> it.kind() == EntryKind.BATCH && it.version() >= lastLsn);
   }
 
