@@ -146,6 +146,11 @@ final class PoolFixture {
     }
   }
 
+  /** What one disk holds of a replica. Changes to it bypass the pool. */
+  ReplicaStore part(int disk, String volume) {
+    return stores.get(disk).replica(new VolumeId(volume)).orElseThrow();
+  }
+
   private void timer(int owner, long delayNanos, Runnable task) {
     on.events.after(
         delayNanos,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaMeta.Promise;
+import io.ashlar.model.Spread;
 import io.ashlar.sim.SimMedium;
 import java.io.IOException;
 import java.util.List;
@@ -147,6 +148,17 @@ final class PoolOpeningTest {
 
       assertThat(its.open().replica("a").meta().incomplete()).as("after %d steps", steps).isEmpty();
     }
+  }
+
+  /** Up to 0.5.0 a close was one change, which could reach a single disk. */
+  @Test
+  void aTornCloseOfAnOlderReleaseIsNoReversion() {
+    ReplicaMeta closed = inUse(fixture).meta().closedAt(12, 12);
+    Spread next = closed.spread().withSequence(closed.spread().sequence() + 1);
+    on.persist(fixture.part(0, "a"), closed.withSpread(next));
+    fixture.losePower();
+
+    assertThat(fixture.open().replica("a").meta().incomplete()).isEmpty();
   }
 
   private static ReplicaStore inUse(PoolFixture its) {
