@@ -169,6 +169,9 @@ final class Scheduler {
     if (background || options.mode() == Mode.DEFAULT) {
       variables.put("ASHLAR_BUILD", "tests"); // start-up caches would cost more than they save
     }
+    if (options.mode() == Mode.DEFAULT) {
+      variables.put("ASHLAR_TEST_JVMS", "2"); // in CI, the simulators use the second core
+    }
     return variables;
   }
 
