@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
 import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.internal.checks.Check;
+import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
 import java.util.ArrayList;
@@ -19,6 +21,12 @@ import org.junit.jupiter.api.Test;
  * that the system property guest.kernel chooses. Emulation allows counts, not times.
  */
 @Scenario
+@Check(
+    name = "front-end-costs",
+    tier = Tier.GUEST,
+    tools = "tests guest",
+    properties = "guest.kernel=6.1")
+@Check(name = "front-end-costs", properties = "guest.kernel=6.18")
 final class FrontEndCostBenchmark {
   private static final String KERNEL = System.getProperty("guest.kernel", "6.1");
   private static final int REQUESTS = 400;
