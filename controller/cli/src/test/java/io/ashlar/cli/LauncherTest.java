@@ -7,6 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +51,18 @@ final class LauncherTest {
       assertThat(output.readLine()).endsWith(started);
     } finally {
       process.destroy();
+    }
+  }
+
+  /** The JVM ignores a name that an upgrade of Netty has made stale. */
+  @Test
+  void theLoopThatIsExcludedFromCompilationExists() throws Exception {
+    Process process = new ProcessBuilder("bash", "../../deploy/launch", "flags", "node").start();
+    try (BufferedReader output = process.inputReader()) {
+      Matcher excluded = Pattern.compile("=exclude,(\\S+)::(\\w+)").matcher(output.readLine());
+
+      assertThat(excluded.find()).isTrue();
+      assertThat(Class.forName(excluded.group(1))).hasDeclaredMethods(excluded.group(2));
     }
   }
 }
