@@ -42,13 +42,18 @@ final class PlacingSslHandler extends SslHandler {
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
       throws SSLException {
     ByteBuf place = payload.place();
-    if (place == null || !decryptInto(place, context, in)) {
-      ByteBuf step = in.slice(in.readerIndex(), Math.min(in.readableBytes(), STEP_BYTES));
-      try {
-        super.decode(context, step, out);
-      } finally {
-        in.skipBytes(step.readerIndex());
-      }
+    if (place != null && decryptInto(place, context, in)) {
+      return;
+    }
+    if (in.readableBytes() <= STEP_BYTES) {
+      super.decode(context, in, out); // a slice would allocate a ByteBuffer for each record
+      return;
+    }
+    ByteBuf step = in.slice(in.readerIndex(), STEP_BYTES);
+    try {
+      super.decode(context, step, out);
+    } finally {
+      in.skipBytes(step.readerIndex());
     }
   }
 
