@@ -332,9 +332,10 @@ public final class DiskOpening {
   }
 
   private NodeDisks withoutPool(DiskOpener opener, IOException refusal) throws IOException {
-    String reason =
-        "%s. The state directory of class %s is %s"
-            .formatted(refusal.getMessage(), owner.pool(), stateDir);
+    String reason = String.valueOf(refusal.getMessage());
+    if (!reason.endsWith(stateDir.toString())) {
+      reason += ". The state directory of class %s is %s".formatted(owner.pool(), stateDir);
+    }
     LOG.error("event=pool_not_opened class={} reason=\"{}\"", owner.pool(), reason);
     List<LeftOutDisk> leftOut =
         new ArrayList<>(new DiskReport(plan, files.known(), failures).leftOut());
