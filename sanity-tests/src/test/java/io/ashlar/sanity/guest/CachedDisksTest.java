@@ -1,5 +1,6 @@
 package io.ashlar.sanity.guest;
 
+import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,6 +47,8 @@ final class CachedDisksTest {
   private static final List<String> KINDS =
       List.of("plain", "writecache", "lvmcache", "bcache", "bare");
   private static final List<String> CACHES = KINDS.subList(1, KINDS.size());
+  private static final int ROUNDS = 6;
+  private static final int COMMITS = 200;
 
   @Nodes(1)
   static TestCluster cluster;
@@ -164,22 +167,35 @@ final class CachedDisksTest {
     LinuxInitiator.mountsDiscardsAndFollowsAnExpansion(cluster, node.guest(), GUEST);
   }
 
-  /** Its second round, when the daemon is warm, gives the figures of the guide. */
+  /**
+   * The guide's figures. The default class has an unthrottled disk, and shows emulation's share.
+   */
   private static void measureCommits() throws Exception {
-    for (int round = 1; round <= 2; round++) {
-      for (Map.Entry<String, CsiVolume> each : SINGLE.entrySet()) {
+    CsiVolume unthrottled = volume("default", 0);
+    Map<String, CsiVolume> volumes = new LinkedHashMap<>(SINGLE);
+    volumes.put("default", unthrottled);
+    Map<String, Double> bestMillis = new LinkedHashMap<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      for (Map.Entry<String, CsiVolume> each : volumes.entrySet()) {
         String output =
             Checkout.shell(
-                "qemu-img bench -f raw -w -d 1 -c 200 -s 4k --pattern=7 --flush-interval=1 '%s'",
-                cluster.nbd(HOST, each.getValue().id()));
-        say("200 commits on %s: %s".formatted(each.getKey(), output.lines().toList().getLast()));
+                "qemu-img bench -f raw -w -d 1 -c %d -s 4k --pattern=7 --flush-interval=1 '%s'",
+                COMMITS, cluster.nbd(HOST, each.getValue().id()));
+        double seconds =
+            Double.parseDouble(output.replaceFirst("(?s).* in (\\S+) seconds.*", "$1"));
+        bestMillis.merge(each.getKey(), 1000 * seconds / COMMITS, Math::min);
       }
     }
+    bestMillis.forEach((kind, millis) -> say(line("a commit on %s: %.1f ms", kind, millis)));
+    unthrottled.unstage(HOST);
+    unthrottled.detach(HOST);
+    unthrottled.delete();
   }
 
   @Test
   @Order(3)
   void aPowerLossKeepsEveryFlushedWrite() throws Exception {
+    node.guest().run("dmsetup message bare 0 flush"); // or its origin may not even have the label
     writeAll(1);
     cutPower();
     boot("assemble");
