@@ -16,6 +16,7 @@ import io.ashlar.sanity.internal.fixture.TestCluster;
 import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** pjdfstest and fsx on a shared volume that a guest's kernel mounts, across a server failover. */
@@ -70,6 +71,17 @@ final class PosixSuitesTest {
       ) &>/run/pjdfstest.log &
       """;
 
+  /** The tests of pjdfstest that fail, as patterns. The guide lists these differences. */
+  private static final List<String> EXCEPTIONS =
+      List.of(
+          // The server has no CAP_MKNOD, so that no client can leave a device file on the volume.
+          ".*::block",
+          "mknod::(device_files|changed_times_success)::char",
+          // An NFS client renames an open file instead of removing it, so it keeps one link.
+          "unlink::open_file_not_freed",
+          // Ganesha ignores new times for a symbolic link.
+          "utimensat::follow_symlink");
+
   @Nodes(value = 2, options = "--nfs")
   TestCluster cluster;
 
@@ -90,8 +102,11 @@ final class PosixSuitesTest {
     awaitEnd("fsx");
 
     assertThat(report("fsx")).contains("All operations completed A-OK");
-    assertThat(report("pjdfstest"))
-        .containsPattern("Summary: 0 failed, \\d+ skipped, \\d{3} passed");
+    assertThat(guest.run("cat /run/fsx.status")).as("the exit status of fsx").isEqualTo("0");
+    String conformance = report("pjdfstest");
+    assertThat(conformance.lines().filter(line -> line.endsWith(" FAILED")))
+        .allMatch(line -> line.matches("(" + String.join("|", EXCEPTIONS) + ") +FAILED"));
+    assertThat(conformance).contains("Summary: 47 failed, 19 skipped, 332 passed");
   }
 
   private Path mountInGuest() throws Exception {
@@ -121,9 +136,6 @@ final class PosixSuitesTest {
   private String report(String suite) throws Exception {
     String output = guest.run("sed '/ ok$/d' /run/$1.log", suite);
     say(output);
-    assertThat(guest.run("cat /run/$1.status", suite))
-        .as("the exit status of " + suite)
-        .isEqualTo("0");
     return output;
   }
 }
