@@ -49,6 +49,7 @@ final class FrontEndCostBenchmark {
           .put("232", "epoll_wait")
           .put("233", "epoll_ctl")
           .put("286", "timerfd_settime")
+          .put("296", "pwritev")
           .put("426", "io_uring_enter")
           .put("441", "epoll_pwait2")
           .buildOrThrow();
