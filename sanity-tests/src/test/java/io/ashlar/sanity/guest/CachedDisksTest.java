@@ -107,11 +107,12 @@ final class CachedDisksTest {
   }
 
   private static void boot(String... steps) throws Exception {
+    // QEMU's NVMe controller can hang for good behind a throttle, so the slow disks are virtio.
     String hardware =
         """
-        -drive %1$s/slow,id=slow,throttling.iops-total=125 -device nvme,drive=slow,serial=slow
         -drive %1$s/ssd,id=ssd -device nvme,drive=ssd,serial=ssd,smart_critical_warning=4
         -drive %1$s/origin,if=virtio,throttling.iops-total=125
+        -drive %1$s/slow,if=virtio,throttling.iops-total=125
         """
             .formatted("if=none,format=raw,cache=unsafe,file=" + folder);
     node =
@@ -129,7 +130,9 @@ final class CachedDisksTest {
 
   @AfterEach
   void keepLog(TestInfo test) throws Exception {
-    cluster.saveLog(test.getTestMethod().orElseThrow().getName() + ".log", node.log());
+    String name = test.getTestMethod().orElseThrow().getName();
+    cluster.saveLog(name + ".console", node.guest().console());
+    cluster.saveLog(name + ".log", node.log());
   }
 
   private static void writeAll(int pattern) throws Exception {
@@ -147,7 +150,7 @@ final class CachedDisksTest {
       assertThatThrownBy(() -> diskCommand("add --erase /dev/" + part))
           .hasMessageFindingMatch("whatever uses it|already");
     }
-    String warning = "/dev/nvme1n1: its reliability is degraded";
+    String warning = "/dev/nvme0n1: its reliability is degraded";
     cluster.awaitText("/status", warning);
     assertThat(
             cluster.cli("disk", "list", "--node", GUEST).lines().filter(it -> it.contains(warning)))
