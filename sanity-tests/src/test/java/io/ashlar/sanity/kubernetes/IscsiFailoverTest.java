@@ -9,7 +9,6 @@ import io.ashlar.sanity.cluster.Report;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import io.ashlar.sanity.internal.checks.Check.Tier;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -133,13 +132,7 @@ final class IscsiFailoverTest extends KubernetesScenario {
   }
 
   private String serve(String... options) throws Exception {
-    String path =
-        "PATH=%s/bin:%s:%s/deploy/package"
-            .formatted(System.getenv("ASHLAR_KUBERNETES_DIR"), System.getenv("PATH"), kube.top());
-    List<String> command =
-        new ArrayList<>(List.of("env", path, "kubectl", "ashlar", "volume", "serve"));
-    command.addAll(List.of("-n", kube.namespace(), "disk", "--iscsi"));
-    command.addAll(List.of(options));
-    return Commands.run(120, command);
+    List<String> command = List.of("volume", "serve", "-n", kube.namespace(), "disk", "--iscsi");
+    return Commands.run(120, pluginCommand(concat(command, options)));
   }
 }
