@@ -34,6 +34,9 @@ public final class MemberHealth {
   /** A watermark that it did not hold. It may return with another disk that does. */
   private long demanded;
 
+  /** It was marked clean after its last promise, whose watermark therefore no longer binds it. */
+  private boolean authoritative;
+
   private boolean sealed;
   private boolean reverted;
   private boolean lostWrites;
@@ -50,12 +53,14 @@ public final class MemberHealth {
     tailUnverified = welcome.attempt() == UnverifiedTail.ATTEMPT;
     watermark = Version.NONE;
     sealed = false;
+    authoritative = false;
     lostWrites |= highest < applied;
     reported(welcome.clean(), welcome.whole(), welcome.attempt());
   }
 
   void promised(Sealed promise) {
     sealed = true;
+    authoritative = false;
     watermark = promise.watermark();
     reported(promise.clean(), promise.whole(), promise.attempt());
   }
@@ -153,7 +158,7 @@ public final class MemberHealth {
    */
   public void mustHold(long watermark) {
     boolean isWrite = Version.sequence(watermark) > 0;
-    if (isWrite && held() < watermark) {
+    if (isWrite && !authoritative && held() < watermark) {
       demanded = Math.max(demanded, watermark);
       clean = false;
     }
@@ -161,6 +166,7 @@ public final class MemberHealth {
 
   /** It was made authoritative after a total power loss. */
   public void markedClean() {
+    authoritative = true;
     demanded = Version.NONE;
     lostWrites = false;
     clean = true;
