@@ -72,9 +72,12 @@ public final class S3Server {
   }
 
   public void start() throws Exception {
+    // Its components connect through sockets with fixed names in /tmp, so a second server would
+    // take them over. The program is opened first, because it may be below /tmp too.
     String command =
         """
-        exec %s/weed server -dir=. -ip=%s -master.telemetry=false -master.peers=none \
+        exec unshare --mount sh -ec 'mount --bind . /tmp; cd /tmp; exec /dev/fd/3 "$@"' weed \
+          3<%s/weed server -dir=. -ip=%s -master.telemetry=false -master.peers=none \
           -master.volumeSizeLimitMB=4096 -volume.max=64 -volume.minFreeSpace=100MiB \
           -s3 -s3.config=s3.json -s3.port.iceberg=0 \
           -s3.port.https=8443 -s3.cert.file=cert.pem -s3.key.file=key.pem >>log 2>&1
