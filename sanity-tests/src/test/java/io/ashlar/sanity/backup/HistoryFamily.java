@@ -129,6 +129,8 @@ final class HistoryFamily {
     api.send("PATCH", "/volumes/" + volume.name, Map.of("sizeBytes", volumeBytes(size)));
     if (faults.isEnabled()) {
       volume.expandOnNode();
+    } else {
+      volume.awaitDeviceSize(size);
     }
     volume.expect(volume.content(), size);
     volume.write(volume.blocks() - 1, bytes(1));

@@ -8,6 +8,7 @@ import io.ashlar.sanity.cluster.Beside;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.internal.fixture.Waits;
 import io.ashlar.sanity.internal.soak.FaultTimeline;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -103,6 +104,16 @@ final class ModelledVolume {
             move(node);
           }
         });
+  }
+
+  /** Without the kubelet, a raw device grows shortly after the controller's response. */
+  void awaitDeviceSize(int bytes) {
+    if (raw) {
+      Waits.awaitValue(
+          name + " has " + bytes + " bytes",
+          () -> site.exec(node, "blockdev", "--getsize64", data().toString()).strip(),
+          Integer.toString(bytes)::equals);
+    }
   }
 
   /** Unlike a device, the file has to be created, and shrinks with a rollback. */
