@@ -66,7 +66,8 @@ final class OpenBackupTest {
     Path xfs = backedUp(CsiVolume.XFS, KEY);
     String listing = site.ashlar("backup ls ext4 docs");
     assertThat(listing).contains("100% a+b", "link -> ../large");
-    assertThat(site.post("/snapshots/xfs/files", Map.of()).toString()).contains("is encrypted");
+    assertThat(site.post("/snapshots/xfs/files", Map.of("path", "docs")).toString())
+        .contains("is encrypted");
     await(
         "a 404",
         () ->
