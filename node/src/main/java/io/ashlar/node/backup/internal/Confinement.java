@@ -17,6 +17,12 @@ public record Confinement(String capabilities, long memoryBytes) {
 
   private static final long CHECKER_BYTES_MIN = 32 << 20;
 
+  /**
+   * Each thread's whole stack counts as data, and xfs_repair starts one for each processor. It can
+   * deadlock if only some of them fit.
+   */
+  private static final long STACK_BYTES = 1 << 20;
+
   /** Root owns the device, so it needs no capability. Half the spare memory stays the daemon's. */
   public static Confinement checker() {
     return new Confinement("-all", Math.max(CHECKER_BYTES_MIN, ProcessMemory.spareBytes() / 2));
@@ -27,6 +33,7 @@ public record Confinement(String capabilities, long memoryBytes) {
             Stream.of(
                 "prlimit",
                 "--data=" + memoryBytes,
+                "--stack=" + STACK_BYTES,
                 "--core=0",
                 "--",
                 "setpriv",

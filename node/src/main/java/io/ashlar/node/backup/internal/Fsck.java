@@ -77,9 +77,9 @@ public record Fsck(Mounter mounter, Path scratch, Confinement confinement) {
       }
       return errors("mount", device, failed.getMessage());
     }
-    // Without prefetching and with a small cache, to stay within the memory limit.
+    // No prefetching, a small cache, and 4 scan threads instead of 32, to save memory.
     ChildProcess.Result result =
-        check(1, "xfs_repair", "-n", "-P", "-o", "bhash=1024", device.toString());
+        check(1, "xfs_repair", "-n", "-P", "-o", "bhash=1024,phase2_threads=4", device.toString());
     return result.isOk() ? "" : errors("xfs_repair", device, result.errors() + result.output());
   }
 

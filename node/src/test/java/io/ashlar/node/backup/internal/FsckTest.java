@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -50,11 +51,18 @@ final class FsckTest {
   @EnumSource(FileSystemKind.class)
   void aLackOfMemoryIsNeitherAPassNorACorruption(FileSystemKind kind) throws IOException {
     assertThat(check(kind, Confinement.checker())).isEmpty();
-    assertThatThrownBy(
-            () ->
-                check(
-                    kind, new Confinement("-all", kind == FileSystemKind.XFS ? 24 << 20 : 2 << 20)))
+    // Too little for xfs_repair's first thread, which rules out its deadlock.
+    long bytes = kind == FileSystemKind.XFS ? 1 << 20 : 2 << 20;
+    assertThatThrownBy(() -> check(kind, new Confinement("-all", bytes)))
         .hasMessageContaining("MiB of memory");
+  }
+
+  @Test
+  @Timeout(120)
+  void threadStacksDoNotUseUpTheMemoryLimit() throws IOException {
+    String processors = ChildProcess.require(TIMEOUT, List.of("nproc", "--all")).output().strip();
+    long bytes = (16 + Long.parseLong(processors)) << 20;
+    assertThat(check(FileSystemKind.XFS, new Confinement("-all", bytes))).isEmpty();
   }
 
   @Test
