@@ -2,14 +2,12 @@ package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.cluster.Report.say;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
-import static io.ashlar.sanity.internal.fixture.Waits.awaitValue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.sanity.cluster.CsiVolume;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -65,12 +63,7 @@ final class BackupFaultsTest extends BlockScenario {
       site.act("kill", machine);
     }
     say("objects when pruning was killed: " + site.s3.list(data).size());
-    // One thread deletes a section's objects, and each costs SeaweedFS tens of milliseconds.
-    awaitValue(
-        "the backup is deleted",
-        Duration.ofMinutes(6),
-        () -> site.get("/backups/" + id),
-        it -> it.path("code").asText().equals("not-found"));
+    site.awaitField("/backups/" + id, "code", "not-found");
     assertThat(site.s3.list(data)).hasSizeLessThan(20);
   }
 
