@@ -152,10 +152,15 @@ abstract class AccidentScenario extends KubernetesScenario {
     assertThat(inPod("cat /data/uploads/report.pdf")).isEqualTo(REPORT);
   }
 
+  /** Kubernetes deletes a volume some seconds after its claim, once it is detached. */
+  final void awaitVolumesDeleted() throws Exception {
+    await("no PersistentVolume is left", () -> kube.kubectl("get", "pv", "-o", "name").isBlank());
+  }
+
   /** Leaves the installation as the next scenario expects it. */
   final void closeShop() throws Exception {
     deleteNamespace("shop");
-    await("the volumes are in the trash", () -> !ashlar("volume", "list").contains("shop/"));
+    awaitVolumesDeleted();
     ashlar("backup", "target", "delete", "offsite");
     ashlar("trash", "purge", "--all", "--snapshots", "--yes");
   }

@@ -114,7 +114,7 @@ final class DataAccidentsTest extends AccidentScenario {
     ManualSection page = section("A deleted claim");
     addOrder();
     inShop("delete", "statefulset/web", "pvc/data");
-    await("the volume is in the trash", () -> !ashlar("volume", "list").contains("shop/data"));
+    awaitVolumesDeleted();
 
     assertThat(terminal.run(page.inline("ashlar trash list"))).contains("shop/data");
     terminal.run(page.next("trash restore"));
@@ -132,6 +132,7 @@ final class DataAccidentsTest extends AccidentScenario {
     ManualSection page = section("A deleted namespace");
     addOrder();
     deleteNamespace("shop");
+    awaitVolumesDeleted();
     // The replacements have left several volumes of the claim in the trash.
     assertThatThrownBy(() -> terminal.run("ashlar trash restore shop/data"))
         .hasMessageContainingAll("one of the ids", "Repeat the request with the ID");
