@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The API of a whole controller; {@link ApiClient} holds each answer against the document. */
 final class ApiContractTest {
@@ -298,6 +299,15 @@ final class ApiContractTest {
     assertThat(answer.text("code")).isEqualTo(code);
     assertThat(answer.text("detail")).contains(detail);
     assertThat(api.get("/volumes/x").status()).as("nothing half-made").isEqualTo(404);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " \n"})
+  void anEmptyBodyIsRefusedWithWhatToSend(String body) throws Exception {
+    Answer answer = api.ask("POST", "/volumes", body);
+
+    assertThat(answer.status()).isEqualTo(400);
+    assertThat(answer.text("detail")).contains("want a JSON object");
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.javalin.http.Context;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -40,6 +41,10 @@ public final class Json {
 
   public static <T> T read(Context exchange, Class<T> type) {
     byte[] body = exchange.bodyAsBytes(); // may fail in any way that a connection can
+    if (new String(body, StandardCharsets.UTF_8).isBlank()) {
+      throw new RefusedException(
+          Kind.INVALID, "the body is empty: want a JSON object, or {} to set no field");
+    }
     try {
       T value = MAPPER.readValue(body, type);
       if (value == null) {
