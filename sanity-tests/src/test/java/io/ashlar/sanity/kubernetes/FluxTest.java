@@ -101,6 +101,7 @@ final class FluxTest extends FluxScenario {
     assertThat(field("deployment/app", ".metadata.generation")).isEqualTo(generation);
   }
 
+  /** The nodes' environment is that of {@link #NO_WARM_UP}. */
   private void release(String chart, int revision) throws Exception {
     kube.apply(
         """
@@ -115,7 +116,10 @@ final class FluxTest extends FluxScenario {
           chart:
             spec: {chart: ./%s, sourceRef: {kind: Bucket, name: charts, namespace: flux-system}}
           values:
-            node: {tag: "flux-$(NODE_NAME)", frontEnd: fuse}
+            node:
+              tag: flux-$(NODE_NAME)
+              frontEnd: fuse
+              extraEnv: [{name: ASHLAR_RECORD_AFTER, value: 1d}, {name: ASHLAR_TIER, value: "1"}]
             pool: {fileSize: 6G}
             featureLevelSoak: 10s
         """
