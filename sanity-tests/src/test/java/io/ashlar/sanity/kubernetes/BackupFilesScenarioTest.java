@@ -22,7 +22,7 @@ final class BackupFilesScenarioTest extends KubernetesScenario {
     Path bucket = Files.createDirectories(kube.onNode("shared", "/backup/private"));
     String value = "backup.hostPath=" + bucket.getParent();
     if (kube.field("daemonset/ashlar-node", ".metadata.name").isEmpty()) {
-      installation.install(kube.top(), value);
+      installation.install(kube.top(), NO_WARM_UP, value);
     } else {
       installation.beginUpgrade(value);
       installation.awaitRollout();
@@ -117,7 +117,6 @@ final class BackupFilesScenarioTest extends KubernetesScenario {
         """);
   }
 
-  /** One that hangs, after writing its timeout to the volume. */
   private void savesTheClusterKey(Path bucket) throws Exception {
     await(
         "the reminder",
@@ -133,6 +132,7 @@ final class BackupFilesScenarioTest extends KubernetesScenario {
         () -> !shell("kubectl ashlar status -o json").contains("ClusterKeyNotSaved"));
   }
 
+  /** One that hangs, after writing its timeout to the volume. */
   private void setPreHook(String timeout) throws Exception {
     shell(
         "kubectl -n files annotate --overwrite pod/app ashlar.io/hook-timeout=%1$s"
