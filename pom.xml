@@ -39,9 +39,8 @@
     <!-- The newest generator whose executables are published. -->
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- What grpc-netty 1.85.1 is built on. -->
-    <netty.version>4.2.17.Final</netty.version>
-    <guava.version>33.6.0-jre</guava.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <guava.version>33.8.0-jre</guava.version>
     <jna.version>5.19.1</jna.version>
     <micrometer.version>1.17.2</micrometer.version>
     <lz4.version>1.13.0</lz4.version>
@@ -59,11 +58,10 @@
     <!-- The newest one of which all parts are published. -->
     <bouncycastle.version>1.86</bouncycastle.version>
     <javalin.version>7.2.3</javalin.version>
-    <!-- What Javalin 7.2.3 is built on. -->
-    <jetty.version>12.1.12</jetty.version>
+    <jetty.version>12.1.15</jetty.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <!-- JUnit 5 is the project's choice; 6 exists. -->
     <junit.version>5.14.4</junit.version>
     <mockito.version>5.24.0</mockito.version>
