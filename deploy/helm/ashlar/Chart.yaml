@@ -8,5 +8,5 @@ appVersion: 0.6.0
 kubeVersion: ">=1.32.0-0"
 annotations:
   # The highest feature level of this release's daemons.
-  ashlar.io/supported-feature-level: "6"
+  ashlar.io/supported-feature-level: "7"
 keywords: [storage, csi, block, replication]
