@@ -2,8 +2,8 @@ apiVersion: v2
 name: ashlar
 description: Replicated block storage on the local disks of the nodes
 type: application
-version: 0.6.0
-appVersion: 0.6.0
+version: 0.7.0
+appVersion: 0.7.0
 # Tokens that name their node (KEP-4193), admission policies in CEL (KEP-3488).
 kubeVersion: ">=1.32.0-0"
 annotations:
