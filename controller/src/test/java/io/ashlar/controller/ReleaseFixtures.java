@@ -35,6 +35,10 @@ record ReleaseFixtures(Path directory) {
     return hasLevel4() && !directory.endsWith("d3f74c57");
   }
 
+  boolean hasLevel6() {
+    return hasLevel5() && !directory.endsWith("5a8fae9a");
+  }
+
   byte[] database() throws IOException {
     return gunzip("cluster.db.gz");
   }

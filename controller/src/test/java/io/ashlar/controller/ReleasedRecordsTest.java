@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.backup.Manifest;
+import io.ashlar.controller.internal.history.TrustedTime;
 import io.ashlar.controller.internal.trust.Revocations;
 import io.ashlar.controller.kubernetes.KubernetesClients;
 import io.ashlar.controller.nodes.ClusterIdentity;
@@ -115,6 +116,9 @@ final class ReleasedRecordsTest {
     if (release.hasLevel3()) {
       expected.add("revocations");
     }
+    if (release.hasLevel6()) {
+      expected.add("time");
+    }
     assertThat(keys(store, Collection.CLUSTER)).containsExactlyInAnyOrderElementsOf(expected);
   }
 
@@ -145,6 +149,10 @@ final class ReleasedRecordsTest {
     if (release.hasLevel5()) {
       assertLevel5Records(store, volumes);
       volumes.keySet().removeAll(List.of("successor", "mirrored"));
+    }
+    if (release.hasLevel6()) {
+      assertLevel6Records(store, volumes);
+      volumes.keySet().removeAll(List.of("exempt", "taken-over"));
     }
     if (release.hasLevel2()) {
       assertThat(pending.rollbackUnstarted()).contains(true);
@@ -271,7 +279,25 @@ final class ReleasedRecordsTest {
         .anyMatch(it -> !it.notes().isEmpty());
   }
 
+  private static void assertLevel6Records(ClusterStore store, Map<String, VolumeRecord> volumes)
+      throws Exception {
+    VolumeRecord attached = volumes.get("attached");
+    assertThat(attached.comparison().orElseThrow().last().identicalMillis()).isPositive();
+    assertThat(attached.membership().durable().flushed()).isPositive();
+    assertThat(attached.membership().durable().departures()).hasSize(1);
+    assertThat(volumes.get("exempt").spec().settings())
+        .containsKeys("ashlar.io/backup-exempt", "ashlar.io/bytes-per-inode");
+    assertThat(readAll(store, Collection.BACKUPS, BackupRecord.class))
+        .anyMatch(it -> it.manifest().members().equals(List.of("successor")))
+        .anyMatch(it -> it.notes().stream().anyMatch(note -> note.startsWith("taken.")));
+    Class<?> time = Class.forName(TrustedTime.class.getName() + "$Saved");
+    assertThat(read(store, Collection.CLUSTER, "time", time)).hasNoNullFieldsOrProperties();
+  }
+
   private int backupCount() {
+    if (release.hasLevel6()) {
+      return 18;
+    }
     if (release.hasLevel5()) {
       return 16;
     }

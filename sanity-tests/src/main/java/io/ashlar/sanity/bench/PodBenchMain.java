@@ -99,7 +99,7 @@ public final class PodBenchMain implements Callable<Integer> {
       names = "--release",
       paramLabel = "COMMIT",
       description = "What the release subjects run. Default: ${DEFAULT-VALUE}.")
-  String release = "5a8fae9a";
+  String release = "16bbf491";
 
   @Option(
       names = "--disk-profile",

@@ -19,7 +19,9 @@ record Level5Workload(FixtureCluster cluster, FixtureWorkload workload) {
   /** The standby of that mirror, and its source in another cluster. */
   static final String MIRRORED = "mirrored";
 
-  private static final String SUCCESSOR = "successor";
+  /** The member of a primary mirror. */
+  static final String SUCCESSOR = "successor";
+
   private static final Map<String, String> CLAIM =
       Map.of("csi.storage.k8s.io/pvc/namespace", "shop", "csi.storage.k8s.io/pvc/name", "logs");
 

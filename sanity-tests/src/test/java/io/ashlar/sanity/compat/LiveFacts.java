@@ -62,6 +62,9 @@ record LiveFacts(FixtureCluster cluster, Release release) {
           "read-policy=any",
           "read-policy=nearest");
 
+  private static final List<String> LEVEL_6_SETTINGS =
+      List.of("bytes-per-inode=4Ki", "backup-exempt=true", "backup-exempt=false");
+
   /** The served OpenAPI document, and which of its routes reach a handler. */
   Set<String> jsonApi() throws IOException, InterruptedException {
     JsonNode document = cluster.fetch("/openapi.json");
@@ -142,6 +145,9 @@ record LiveFacts(FixtureCluster cluster, Release release) {
       }
       if (release.hasLevel4()) {
         probeSettings(facts, prefix, LEVEL_4_SETTINGS);
+      }
+      if (release.hasLevel6()) {
+        probeSettings(facts, prefix, LEVEL_6_SETTINGS);
       }
     }
     return facts;

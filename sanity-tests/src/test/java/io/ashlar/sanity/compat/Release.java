@@ -14,7 +14,8 @@ public enum Release {
   V0_2_0("ec534e11", 2),
   V0_3_0("94c827a4", 3),
   V0_4_0("d3f74c57", 4),
-  V0_5_0("5a8fae9a", 5);
+  V0_5_0("5a8fae9a", 5),
+  V0_6_0("16bbf491", 6);
 
   private final String commit;
   private final int featureLevel;
@@ -75,6 +76,11 @@ public enum Release {
   /** Whether it has mirrors, history notes and the other features of level 5. */
   boolean hasLevel5() {
     return featureLevel >= 5;
+  }
+
+  /** Whether it has comparisons, takeover notes and the other features of level 6. */
+  boolean hasLevel6() {
+    return featureLevel >= 6;
   }
 
   /** The release's source tree, built on first use. */

@@ -54,6 +54,10 @@ import org.junit.jupiter.params.provider.MethodSource;
       "pom\\.xml$"
     },
     tests = {"ReleasedClusterTest", "ReleasedRecoveryTest"},
+    properties = "ashlar.releases=16bbf491")
+@Check(
+    name = "15-compatibility",
+    tests = {"ReleasedClusterTest", "ReleasedRecoveryTest"},
     properties = "ashlar.releases=5a8fae9a")
 @Check(
     name = "15-compatibility",

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Check(
     name = "76-upgrade",
     covers = {"wire|format|state|upgrade|model", "\\.proto$", "/crds/"},
-    properties = "ashlar.releases=5a8fae9a")
+    properties = "ashlar.releases=16bbf491")
 @Check(
     name = "76-upgrade-0.1",
     covers = {"wire|format|state|upgrade|model", "\\.proto$", "/crds/"},
@@ -57,6 +57,10 @@ import org.junit.jupiter.params.provider.MethodSource;
     name = "76-upgrade-0.4",
     covers = {"wire|format|state|upgrade|model", "\\.proto$", "/crds/"},
     properties = "ashlar.releases=d3f74c57")
+@Check(
+    name = "76-upgrade-0.5",
+    covers = {"wire|format|state|upgrade|model", "\\.proto$", "/crds/"},
+    properties = "ashlar.releases=5a8fae9a")
 final class RollingUpgradeTest {
   private static final String CONTROLLER = "controller";
   private static final List<String> NODES = List.of("node1", "node2", "node3");
