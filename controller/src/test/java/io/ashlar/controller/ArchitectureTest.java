@@ -3,6 +3,7 @@ package io.ashlar.controller;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -12,7 +13,10 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.ashlar.controller.Layers.Layer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,38 +29,15 @@ final class ArchitectureTest {
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.ashlar.controller");
 
-  private static final String[] SERVICES = {
-    "..controller.internal.request",
-    "..controller.internal.volume",
-    "..controller.internal.parameter",
-    "..controller.internal.rewind",
-    "..controller.internal.branch",
-    "..controller.internal.comparison",
-    "..controller.internal.restore",
-    "..controller.internal.schedule",
-    "..controller.internal.standby",
-    "..controller.internal.mirror",
-    "..controller.internal.repository",
-    "..controller.internal.snapshot",
-    "..controller.internal.attachment",
-    "..controller.internal.status",
-    "..controller.internal.node"
-  };
+  private static final Layers LAYERS = Layers.read();
 
-  private static final String[] RECONCILERS =
-      Stream.of(
-              "reconcile",
-              "failover",
-              "recovery",
-              "share",
-              "health",
-              "backup",
-              "placement",
-              "internal.observe",
-              "internal.health",
-              "internal.space")
-          .map(name -> "io.ashlar.controller." + name + "..")
-          .toArray(String[]::new);
+  /** A layer's uses of a higher one, as regular expressions for classes. Do not add any. */
+  private static final Map<String, String> UPWARD_USES =
+      Map.ofEntries(
+          // The bundle of ports with its record queries, which was released in that package.
+          entry(".*", "reconcile.(Cluster|CloneSources)"),
+          // The node directory stores what nodes report, in these types.
+          entry("nodes|internal.disks", "internal.health"));
 
   private static void neverKnows(String from, String... to) {
     noClasses()
@@ -80,29 +61,28 @@ final class ArchitectureTest {
         "io.ashlar.sys..");
   }
 
-  /** The table of ARCHITECTURE.md, from the top. */
+  @Test
+  void everyPackageHasALayer() {
+    assertThat(CLASSES.stream().filter(type -> LAYERS.of(type).isEmpty()))
+        .as("classes whose package needs a layer in sanity-tests/features.txt")
+        .isEmpty();
+  }
+
   @Test
   void eachLayerUsesOnlyThoseBelowIt() {
-    List<String> layers =
-        List.of(
-            "csi|api|kubernetes|admission|internal.declared",
-            "backup|internal.(volume|snapshot|attachment|status|operation|request|node|diagnosis"
-                + "|parameter|rewind|branch|restore|schedule|standby|mirror|repository|comparison)",
-            "reconcile|failover|recovery|share|health|internal.(observe|expand)",
-            "placement|internal.(health|history|location|clone|space|tenancy)",
-            "nodes|orchestrator|store|internal.(ports|resource)",
-            "state");
-    for (int i = 1; i < layers.size(); i++) {
-      Predicate<JavaClass> layer = in(layers.get(i));
-      Predicate<JavaClass> above = in(String.join("|", layers.subList(0, i)));
-      // Released in other packages: an adapter, and the bundle of ports with its record queries.
-      Predicate<JavaClass> from = layer.and(in("backup.CsiBackups").negate());
-      Predicate<JavaClass> to = above.and(in("reconcile.(Cluster|CloneSources)").negate());
-      assertThat(currentUses(from.and(in("nodes").negate()), to)).isEmpty();
-      // The node directory stores what nodes report, in the types of internal.health.
-      assertThat(currentUses(from.and(in("nodes")), to.and(in("internal.health").negate())))
-          .isEmpty();
+    List<Use> upward = new ArrayList<>();
+    for (Layer layer : Layer.values()) {
+      upward.addAll(
+          currentUses(LAYERS.in(layer), to -> LAYERS.of(to).orElse(layer).compareTo(layer) < 0));
     }
+    for (Map.Entry<String, String> known : UPWARD_USES.entrySet()) {
+      Predicate<JavaClass> from = in(known.getKey());
+      Predicate<JavaClass> to = in(known.getValue());
+      assertThat(upward.removeIf(use -> from.test(use.code().getOwner()) && to.test(use.type())))
+          .as("%s still occurs", known)
+          .isTrue();
+    }
+    assertThat(upward).isEmpty();
   }
 
   private static Predicate<JavaClass> in(String names) {
@@ -179,9 +159,7 @@ final class ArchitectureTest {
   @Test
   void servicesAndReconcilersTakeTimeAndThreadsFromThePlatform() {
     noClasses()
-        .that(
-            JavaClass.Predicates.resideInAnyPackage(SERVICES)
-                .or(JavaClass.Predicates.resideInAnyPackage(RECONCILERS)))
+        .that(describe("decide", LAYERS.in(Layer.SERVICE, Layer.RECONCILER, Layer.DECISION)))
         .and() // released constructors default to the system's platform, and an export streams on a
         // thread
         .haveNameNotMatching(".*\\.(Cluster|ReconcileLoop|Images)")
@@ -202,20 +180,20 @@ final class ArchitectureTest {
 
   @Test
   void aServiceGetsOnlyWhatItUses() {
+    // Backups were released with the bundle of services, and operations span all services.
+    Predicate<JavaClass> services =
+        LAYERS.in(Layer.SERVICE).and(in("backup|internal.(service|operation)").negate());
     noClasses()
-        .that()
-        .resideInAnyPackage(SERVICES)
+        .that(describe("are services", services))
         .should()
         .dependOnClassesThat()
         .resideInAPackage("..controller.internal.service")
         .check(CLASSES);
     slices()
-        .matching(
-            "..controller.internal.(request|volume|snapshot|attachment|status|node"
-                + "|parameter|rewind|branch|restore|schedule|standby|mirror|repository)")
+        .matching("..controller.internal.(*)")
         .should()
         .beFreeOfCycles()
-        .check(CLASSES);
+        .check(CLASSES.that(describe("are services", services)));
   }
 
   @Test
@@ -254,8 +232,15 @@ final class ArchitectureTest {
         .isEmpty();
   }
 
+  private record Use(JavaCodeUnit code, JavaClass type) {
+    @Override
+    public String toString() {
+      return code.getFullName() + " uses " + type.getName();
+    }
+  }
+
   /** Where code that is not deprecated names such a type, in a signature or a body. */
-  private static List<String> currentUses(Predicate<JavaClass> from, Predicate<JavaClass> to) {
+  private static List<Use> currentUses(Predicate<JavaClass> from, Predicate<JavaClass> to) {
     return currentCode(from)
         .flatMap(
             code ->
@@ -271,7 +256,7 @@ final class ArchitectureTest {
                                             ? Stream.of(field.getRawType())
                                             : Stream.empty())))
                     .filter(to)
-                    .map(type -> code.getFullName() + " uses " + type.getName()))
+                    .map(type -> new Use(code, type)))
         .distinct()
         .toList();
   }

@@ -1,5 +1,6 @@
 package io.ashlar.node.backup;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * static credentials.
  */
 @Tag("server")
-@Check(name = "78-object-stores", covers = "backup|history")
+@Check(name = "78-object-stores", covers = BACKUPS)
 final class ObjectStoreContractTest {
   /** Its own address, so that the servers' ports are free. */
   private static final String HOST =

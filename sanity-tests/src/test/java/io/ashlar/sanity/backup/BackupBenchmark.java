@@ -2,6 +2,7 @@ package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
     name = "92-backup-bench",
     tier = Tier.BENCHMARK,
     properties = {"ashlar.mebibytes=1024", "ashlar.repeats=1"},
-    full = {"ashlar.mebibytes=1024,10240", "ashlar.repeats=3"})
+    full = {"ashlar.mebibytes=1024,10240", "ashlar.repeats=3"},
+    covers = BACKUPS)
 final class BackupBenchmark {
   private static final int WARM_UP_MIB = 256;
   private static final int REPEATS = Integer.getInteger("ashlar.repeats", 1);

@@ -1,6 +1,8 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SCHEDULES;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
@@ -29,7 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drills, export without a cluster, and retention, with real volumes and a real S3 server. */
-@Check(name = "78-backup-proof", covers = "backup|history")
+@Check(
+    name = "78-backup-proof",
+    covers = {BACKUPS, SCHEDULES})
 final class BackupProofTest extends BlockScenario {
   private static final Map<String, String> KEY = Map.of("encryption-key", "A".repeat(43) + "=");
 

@@ -2,6 +2,8 @@ package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.backup.Site.MIB;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SNAPSHOTS;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,7 +19,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The CSI calls of a backup tool such as Velero, without the tool or the metadata sidecar. */
-@Check(name = "78-backup-tools", covers = "backup|history")
+@Check(
+    name = "78-backup-tools",
+    covers = {BACKUPS, SNAPSHOTS})
 final class BackupToolTest extends BlockScenario {
   private static final List<String> NODES = List.of("node1", "node2");
 

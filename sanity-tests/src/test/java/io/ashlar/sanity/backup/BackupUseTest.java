@@ -1,6 +1,10 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MIGRATION;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MIRRORS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Targets, verification, standby volumes, CSI and images, as their users meet them. */
 @Check(
     name = "78-backups",
-    covers = "backup|history",
+    covers = {BACKUPS, RESTORES, MIRRORS, MIGRATION},
     tests = {"BackupUseTest", "BackupFaultsTest", "DisasterRecoveryTest"})
 final class BackupUseTest extends BlockScenario {
   @Test

@@ -1,6 +1,8 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MIRRORS;
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A directory target loses a pack, part of a pack and a manifest, while a standby follows it. */
 @Scenario
-@Check(name = "78-backup-damage", covers = "backup|history")
+@Check(
+    name = "78-backup-damage",
+    covers = {BACKUPS, MIRRORS})
 final class DamagedBackupTest {
   @TempDir Path work;
   private Site site;

@@ -1,6 +1,11 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.CLONES;
+import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SNAPSHOTS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.UNDO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;
@@ -20,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Scenario
 @Check(
     name = "78-history-model",
-    covers = "backup|history|snapshot",
+    covers = {BACKUPS, RESTORES, SNAPSHOTS, CLONES, UNDO},
     properties = {"model.seeds=2", "model.rounds=2"},
     full = {"model.seeds=12", "model.rounds=4"})
 final class HistoryModelTest {

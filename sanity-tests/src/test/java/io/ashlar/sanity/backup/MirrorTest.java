@@ -1,6 +1,7 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MIRRORS;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A mirrored application on encrypted volumes gains a volume, loses its cluster, and returns to it.
  */
 @Scenario
-@Check(name = "78-mirror", covers = "mirror|standby")
+@Check(name = "78-mirror", covers = MIRRORS)
 final class MirrorTest {
   private static final Map<String, String> KEY = Map.of("encryption-key", "A".repeat(43) + "=");
   private static final List<String> VOLUMES = List.of("app-data", "app-log", "app-new");

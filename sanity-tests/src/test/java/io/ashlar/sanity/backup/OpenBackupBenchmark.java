@@ -1,6 +1,7 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
 
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * sizes.
  */
 @Scenario
-@Check(name = "92-backup-open-bench", tier = Tier.BENCHMARK)
+@Check(name = "92-backup-open-bench", tier = Tier.BENCHMARK, covers = BACKUPS)
 final class OpenBackupBenchmark {
   @Test
   void copyOneFile(@TempDir Path work) throws Exception {

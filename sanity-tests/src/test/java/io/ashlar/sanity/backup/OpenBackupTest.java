@@ -1,5 +1,6 @@
 package io.ashlar.sanity.backup;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * restore.
  */
 @Scenario
-@Check(name = "78-backup-files", covers = "backup|history")
+@Check(name = "78-backup-files", covers = BACKUPS)
 final class OpenBackupTest {
   private static final String HOST = "10.77.0.200";
   private static final Map<String, String> KEY = Map.of("encryption-key", "A".repeat(43) + "=");

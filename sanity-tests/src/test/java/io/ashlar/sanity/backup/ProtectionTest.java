@@ -1,5 +1,9 @@
 package io.ashlar.sanity.backup;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SCHEDULES;
+import static io.ashlar.sanity.internal.checks.ProductFeature.UNDO;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
@@ -28,7 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Protection features meet, on two clusters of one node that share a directory target. */
 @Scenario
-@Check(name = "78-protection", covers = "backup|history")
+@Check(
+    name = "78-protection",
+    covers = {BACKUPS, RESTORES, SCHEDULES, UNDO})
 final class ProtectionTest {
   private static final String NODE = "node1";
   private static final String BLOCK = CsiVolume.BLOCK;

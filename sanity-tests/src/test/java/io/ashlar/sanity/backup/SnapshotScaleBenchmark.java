@@ -2,6 +2,7 @@ package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SNAPSHOTS;
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,7 +51,8 @@ import org.junit.jupiter.api.io.TempDir;
     tier = Tier.BENCHMARK,
     properties = "bench.volumes=10",
     full = "bench.volumes=100",
-    environment = "ASHLAR_MAX_VOLUMES=128")
+    environment = "ASHLAR_MAX_VOLUMES=128",
+    covers = SNAPSHOTS)
 final class SnapshotScaleBenchmark {
   private static final int VOLUMES = Integer.getInteger("bench.volumes", 10);
   private static final int SNAPSHOTS = Integer.getInteger("bench.snapshots", 120);

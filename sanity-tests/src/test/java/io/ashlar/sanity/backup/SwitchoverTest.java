@@ -1,6 +1,7 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MIRRORS;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** PostgreSQL under load moves to a second cluster and back, on two encrypted volumes. */
 @Scenario
-@Check(name = "78-switchover", tools = "tests relay", covers = "backup|history|mirror|standby")
+@Check(name = "78-switchover", tools = "tests relay", covers = MIRRORS)
 final class SwitchoverTest {
   private static final Map<String, String> KEY = Map.of("encryption-key", "A".repeat(43) + "=");
   private static final List<String> PARTS = List.of("db-data", "db-wal");

@@ -1,5 +1,7 @@
 package io.ashlar.sanity.backup;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.ENCRYPTION;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,7 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The recipe of docs/guides/backup.md, with Vault and with MinIO under Object Lock. */
 @Scenario
-@Check(name = "78-backup-vault", covers = "backup|history")
+@Check(
+    name = "78-backup-vault",
+    covers = {BACKUPS, ENCRYPTION})
 final class VaultAndObjectLockTest {
   private static final String HOST = "10.77.0.200";
   private static final String BUCKET =

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.clones;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.CLONES;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1200)
 @Check(
     name = "57-linked-clones",
-    covers = "/src/main/.*(Clone|SourceLink|LinkSupervisor|Branch)",
+    covers = CLONES,
     properties = {"clones=8", "clones.mib=128"},
     full = {"clones=50", "clones.mib=1024"})
 final class LinkedClonesTest {

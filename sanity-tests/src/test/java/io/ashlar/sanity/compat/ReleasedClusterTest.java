@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
     tier = Tier.CI,
     sharing = Sharing.MACHINE,
     tools = "verify",
-    covers = {
+    paths = {
       "/crds/",
       "^sanity-tests/fixtures/",
       "/src/main/",

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.disks;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_IDENTITY;
 import static io.ashlar.sanity.internal.fixture.Checkout.run;
 import static io.ashlar.sanity.internal.fixture.Waits.awaitValue;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Scenario
 @Check(
     name = "57-adoption",
-    covers = "/src/main/.*(/adoption/|/disks/|Adoption|DiskMoves)",
+    covers = NODE_IDENTITY,
     tests = {"AdoptionTest", "ReturningNodesTest"})
 final class AdoptionTest {
   private static final int STORED_MIB = 64;

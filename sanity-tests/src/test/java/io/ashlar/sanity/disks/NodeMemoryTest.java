@@ -1,5 +1,6 @@
 package io.ashlar.sanity.disks;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.STORE;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Scenario
 @Check(
     name = "58-node-memory",
-    covers = "^replication/src/.*/(store|disk|env)/",
+    covers = STORE,
     tests = "#theSmallestDefaultHeapSuffices",
     environment = {"ASHLAR_HEAP=256m", "ASHLAR_CONTROLLER_FLAGS=--over-provisioning 1000"})
 @Check(

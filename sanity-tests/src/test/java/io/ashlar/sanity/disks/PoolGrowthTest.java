@@ -1,5 +1,6 @@
 package io.ashlar.sanity.disks;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.DISKS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.run;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node's pool grows under an attached volume, in each way that an operator can ask for it. */
 @Scenario
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Check(name = "57-pool-growth", covers = "pool|disk")
+@Check(name = "57-pool-growth", covers = DISKS)
 final class PoolGrowthTest {
   private static final String NODE = "node1";
   private static final long MIB = 1 << 20;

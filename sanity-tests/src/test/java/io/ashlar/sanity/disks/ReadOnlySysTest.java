@@ -1,5 +1,8 @@
 package io.ashlar.sanity.disks;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_DAEMON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;
@@ -13,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Scenario
 @Check(
     name = "71-read-only-sys",
-    covers = {"sys", "^node/src/.*/(csi|mount|attach|frontend)/"})
+    covers = {NODE_DAEMON, FRONT_ENDS, MOUNTS})
 final class ReadOnlySysTest {
   private static final String NODE = "node1";
 

@@ -1,5 +1,7 @@
 package io.ashlar.sanity.disks;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.DISKS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_IDENTITY;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +23,9 @@ import org.junit.jupiter.api.Test;
 
 /** A node's disks change their names at a reboot, while they hold the only copy of a volume. */
 @Scenario
-@Check(name = "57-renamed-disks", covers = "pool|disk")
+@Check(
+    name = "57-renamed-disks",
+    covers = {DISKS, NODE_IDENTITY})
 final class RenamedDisksTest {
   private static final String NODE = "node1";
   private static final int SHARDS = 3;

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.faults;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.DISKS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node balances its disks under verified I/O. Each volume here is one shard. */
 @Scenario
-@Check(name = "58-disk-balance", covers = "pool|disk")
+@Check(name = "58-disk-balance", covers = DISKS)
 final class DiskBalanceTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final String NODE = "node1";

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.faults;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.DISKS;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Scenario
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Check(name = "58-disk-classes", covers = "pool|disk")
+@Check(name = "58-disk-classes", covers = DISKS)
 final class DiskClassesTest {
   private static final List<String> NODES = List.of("node1", "node2", "node3");
   private static final String CLASS = "ashlar.io/disk-class";

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.faults;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.NETWORK;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Half-broken networks and a growing device, on one cluster of real daemons with jumbo frames. */
 @Scenario
-@Check(name = "74-gray-links", covers = "network")
+@Check(name = "74-gray-links", covers = NETWORK)
 final class GrayLinksTest {
   private static final List<String> NODES = List.of("node1", "node2", "node3");
 

@@ -1,6 +1,9 @@
 package io.ashlar.sanity.faults;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.REPLICATION;
+import static io.ashlar.sanity.internal.checks.ProductFeature.STORE;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
@@ -25,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
  * cache, so they do not test a power loss of the attached node.
  */
 @Scenario
-@Check(name = "innodb", covers = "protocol|store|frontend", full = "innodb.tests=")
+@Check(
+    name = "innodb",
+    covers = {REPLICATION, STORE, FRONT_ENDS},
+    full = "innodb.tests=")
 final class InnoDbTest {
   private static final String NODE = "node1";
   private static final Duration TIMEOUT = Duration.ofHours(3);

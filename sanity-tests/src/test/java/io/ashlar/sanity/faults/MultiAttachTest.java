@@ -1,5 +1,6 @@
 package io.ashlar.sanity.faults;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.MULTI_ATTACH;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An encrypted raw block volume that two nodes use at once. node1 coordinates at first. */
 @Scenario
-@Check(name = "74-multi-attach", covers = "^replication/src/.*/(protocol|runtime|wire|net|sim)/")
+@Check(name = "74-multi-attach", covers = MULTI_ATTACH)
 final class MultiAttachTest {
   private static final int IOPS_LIMIT = 40;
   private static final int BYTES = 16 << 20;

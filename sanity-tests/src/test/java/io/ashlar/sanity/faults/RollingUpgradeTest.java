@@ -1,6 +1,10 @@
 package io.ashlar.sanity.faults;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.REPLICATION;
+import static io.ashlar.sanity.internal.checks.ProductFeature.STORE;
+import static io.ashlar.sanity.internal.checks.ProductFeature.UPGRADES;
+import static io.ashlar.sanity.internal.checks.ProductFeature.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -39,27 +43,33 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("io.ashlar.sanity.compat.Release#selected")
 @Check(
     name = "76-upgrade",
-    covers = {"wire|format|state|upgrade|model", "\\.proto$", "/crds/"},
+    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
+    paths = {"\\.proto$", "/crds/"},
     properties = "ashlar.releases=16bbf491")
 @Check(
     name = "76-upgrade-0.1",
-    covers = {"wire|format|state|upgrade|model", "\\.proto$", "/crds/"},
+    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
+    paths = {"\\.proto$", "/crds/"},
     properties = "ashlar.releases=92c968b")
 @Check(
     name = "76-upgrade-0.2",
-    covers = {"wire|format|state|upgrade|model", "\\.proto$", "/crds/"},
+    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
+    paths = {"\\.proto$", "/crds/"},
     properties = "ashlar.releases=ec534e11")
 @Check(
     name = "76-upgrade-0.3",
-    covers = {"wire|format|state|upgrade|model", "\\.proto$", "/crds/"},
+    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
+    paths = {"\\.proto$", "/crds/"},
     properties = "ashlar.releases=94c827a4")
 @Check(
     name = "76-upgrade-0.4",
-    covers = {"wire|format|state|upgrade|model", "\\.proto$", "/crds/"},
+    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
+    paths = {"\\.proto$", "/crds/"},
     properties = "ashlar.releases=d3f74c57")
 @Check(
     name = "76-upgrade-0.5",
-    covers = {"wire|format|state|upgrade|model", "\\.proto$", "/crds/"},
+    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
+    paths = {"\\.proto$", "/crds/"},
     properties = "ashlar.releases=5a8fae9a")
 final class RollingUpgradeTest {
   private static final String CONTROLLER = "controller";

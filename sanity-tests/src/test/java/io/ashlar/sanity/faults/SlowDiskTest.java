@@ -1,5 +1,6 @@
 package io.ashlar.sanity.faults;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.REPLICATION;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Scenario
 @Check(
     name = "74-slow-disks",
-    covers = "^replication/src/.*/(protocol|runtime|wire|net|sim)/",
+    covers = REPLICATION,
     full = {"ashlar.profiles=hdd,consumer-ssd,cloud", "ashlar.mebibytes=2048"})
 final class SlowDiskTest {
   private static final long MIB = 1 << 20;

@@ -1,5 +1,7 @@
 package io.ashlar.sanity.faults;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.PLACEMENT;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SPACE;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,7 +21,9 @@ import org.junit.jupiter.api.Test;
 
 /** The clusters of deploy/examples/values, with the replicas that those files choose. */
 @Scenario
-@Check(name = "74-small-clusters", covers = "space|placement|reconcile")
+@Check(
+    name = "74-small-clusters",
+    covers = {PLACEMENT, SPACE})
 final class SmallClusterTest {
 
   private TestCluster cluster;

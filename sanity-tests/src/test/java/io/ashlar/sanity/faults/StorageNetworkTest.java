@@ -1,5 +1,6 @@
 package io.ashlar.sanity.faults;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.NETWORK;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,12 +32,12 @@ import org.junit.jupiter.api.Test;
 @Check(
     name = "74-ipv6-cluster",
     tools = "tests nfs",
-    covers = "network",
+    covers = NETWORK,
     tests = "#aClusterWithoutIpv4ReplicatesSharesAndFailsOver")
 @Check(
     name = "74-storage-network",
     tools = "tests nfs",
-    covers = "network",
+    covers = NETWORK,
     tests = {
       "#aRunningClusterMovesToTheStorageNetworkAndBackWhenThatFails",
       "#aNodeThatLosesOnlyItsStorageLinkIsNamedAvoidedAndLosesNothing",

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.faults;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.ACCESS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a node's certificate reaches, and its revocation and rotation, under verified I/O. */
 @Scenario
-@Check(name = "74-trust", covers = "tls|trust|access")
+@Check(name = "74-trust", covers = ACCESS)
 final class TrustTest {
   private static final List<String> NODES = List.of("node1", "node2", "node3");
   private static final int BYTES = 16 << 20;

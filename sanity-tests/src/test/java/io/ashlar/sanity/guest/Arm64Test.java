@@ -1,6 +1,7 @@
 package io.ashlar.sanity.guest;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_DAEMON;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
     tier = Tier.GUEST,
     tools = "tests guest-arm64",
     tests = {"Arm64Test", "FrontEndContractTest#flushDiscardAndReadOnly"},
-    properties = {"guest.kernel=6.12", "guest.arch=arm64"})
+    properties = {"guest.kernel=6.12", "guest.arch=arm64"},
+    covers = NODE_DAEMON,
+    paths = "^sanity-tests/guest/")
 final class Arm64Test {
   private static final List<String> TESTS =
       List.of(

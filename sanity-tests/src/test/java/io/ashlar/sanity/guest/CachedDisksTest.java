@@ -2,6 +2,7 @@ package io.ashlar.sanity.guest;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.DISKS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * then its SSD. Each step builds on the last. Linux's iSCSI initiator shares the first boot.
  */
 @Scenario
-@Check(name = "cached-disks", tier = Tier.GUEST, tools = "tests guest-disks")
+@Check(name = "cached-disks", tier = Tier.GUEST, tools = "tests guest-disks", covers = DISKS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class CachedDisksTest {
   private static final String HOST = "node1";

@@ -14,7 +14,11 @@ import org.junit.jupiter.api.Test;
 
 /** The Kubernetes test cluster on a host with only cgroup v2, mounted as systemd does. */
 @Scenario
-@Check(name = "89-cgroup-v2", tier = Tier.GUEST, tools = "tests guest")
+@Check(
+    name = "89-cgroup-v2",
+    tier = Tier.GUEST,
+    tools = "tests guest",
+    paths = "^sanity-tests/kubernetes/")
 final class CgroupV2Test {
   private static final String UP =
       """

@@ -4,6 +4,7 @@ import static io.ashlar.sanity.cluster.CsiVolume.BLOCK;
 import static io.ashlar.sanity.cluster.CsiVolume.EXT4;
 import static io.ashlar.sanity.cluster.CsiVolume.XFS;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,14 +34,17 @@ import org.junit.jupiter.api.Test;
     name = "78-fuse-guest",
     tier = Tier.GUEST,
     tools = "tests guest",
-    covers = {"^node/src/main/.*/frontend/", "^sanity-tests/guest/"},
+    covers = FRONT_ENDS,
+    paths = "^sanity-tests/guest/",
     properties = {"guest.kernel=6.12", "guest.frontEnd=fuse"})
 @Check(
     name = "78-guest-variants",
     tier = Tier.GUEST,
     tools = "tests guest",
     tests = {"#flushDiscardAndReadOnly", "#ext4Grows", "#daemonKillsCauseNoIoError"},
-    properties = {"guest.kernel=6.12", "guest.kills=1"})
+    properties = {"guest.kernel=6.12", "guest.kills=1"},
+    covers = FRONT_ENDS,
+    paths = "^sanity-tests/guest/")
 @Check(
     name = "78-guest-variants",
     tests = {"#flushDiscardAndReadOnly", "#ext4Grows", "#daemonKillsCauseNoIoError"},
@@ -50,13 +54,15 @@ import org.junit.jupiter.api.Test;
     name = "78-nbd-guest",
     tier = Tier.GUEST,
     tools = "tests guest",
-    covers = {"^node/src/main/.*/frontend/", "^sanity-tests/guest/"},
+    covers = FRONT_ENDS,
+    paths = "^sanity-tests/guest/",
     properties = "guest.kernel=6.1")
 @Check(
     name = "78-old-fuse-guest",
     tier = Tier.GUEST,
     tools = "tests guest",
-    covers = {"^node/src/main/.*/frontend/", "^sanity-tests/guest/"},
+    covers = FRONT_ENDS,
+    paths = "^sanity-tests/guest/",
     tests = {
       "#gracefulRestartsKeepMountsAndAKillNeedsTheRepair",
       "#aConfinedProcessUsesContextMounts"
@@ -66,13 +72,15 @@ import org.junit.jupiter.api.Test;
     name = "78-old-nbd-guest",
     tier = Tier.GUEST,
     tools = "tests guest",
-    covers = {"^node/src/main/.*/frontend/", "^sanity-tests/guest/"},
+    covers = FRONT_ENDS,
+    paths = "^sanity-tests/guest/",
     properties = {"guest.kernel=5.10", "guest.selinux=true", "guest.kills=2"})
 @Check(
     name = "78-ublk-guest",
     tier = Tier.GUEST,
     tools = "tests guest",
-    covers = {"^node/src/main/.*/frontend/", "^sanity-tests/guest/"},
+    covers = FRONT_ENDS,
+    paths = "^sanity-tests/guest/",
     properties = "guest.kernel=6.18")
 final class FrontEndContractTest {
   private static final String KERNEL = System.getProperty("guest.kernel", "6.1");

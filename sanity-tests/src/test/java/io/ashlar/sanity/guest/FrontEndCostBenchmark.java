@@ -2,6 +2,7 @@ package io.ashlar.sanity.guest;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +26,9 @@ import org.junit.jupiter.api.Test;
     name = "front-end-costs",
     tier = Tier.GUEST,
     tools = "tests guest",
-    properties = "guest.kernel=6.1")
+    properties = "guest.kernel=6.1",
+    covers = FRONT_ENDS,
+    paths = "^sanity-tests/guest/")
 @Check(name = "front-end-costs", properties = "guest.kernel=6.18")
 final class FrontEndCostBenchmark {
   private static final String KERNEL = System.getProperty("guest.kernel", "6.1");

@@ -1,5 +1,7 @@
 package io.ashlar.sanity.guest;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.DISKS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +17,11 @@ import org.junit.jupiter.api.Test;
 
 /** A node on Linux 6.1 whose pool is on dm-crypt, and whose modules are compressed with gzip. */
 @Scenario
-@Check(name = "78-host-guests", tier = Tier.GUEST, tools = "tests guest dmsetup")
+@Check(
+    name = "78-host-guests",
+    tier = Tier.GUEST,
+    tools = "tests guest dmsetup",
+    covers = {DISKS, FRONT_ENDS})
 @Check(
     name = "78-host-guests",
     tests = "FrontEndContractTest#aKillDuringAResizeNeedsNoReboot",

@@ -2,6 +2,7 @@ package io.ashlar.sanity.guest;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MULTI_ATTACH;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 
 import io.ashlar.sanity.cluster.Commands;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that KubeVirt causes: the target is staged early, and the source is unstaged after the switch.
  */
 @Scenario
-@Check(name = "78-live-migration", tier = Tier.GUEST, tools = "tests guest")
+@Check(name = "78-live-migration", tier = Tier.GUEST, tools = "tests guest", covers = MULTI_ATTACH)
 final class LiveMigrationTest {
   private static final long FAST = 1L << 30;
   private static final long TOO_SLOW = 1 << 20;

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.guest;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.DISKS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The real smartctl reads two of QEMU's NVMe devices, of which one has a critical warning. */
 @Scenario
-@Check(name = "56-smart-guest", tier = Tier.GUEST, tools = "tests guest smart")
+@Check(name = "56-smart-guest", tier = Tier.GUEST, tools = "tests guest smart", covers = DISKS)
 final class SmartTest {
   private static final int RELIABILITY_DEGRADED = 4;
 

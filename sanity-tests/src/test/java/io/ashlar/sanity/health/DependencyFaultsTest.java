@@ -1,5 +1,6 @@
 package io.ashlar.sanity.health;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.HEALTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;
@@ -28,12 +29,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Scenario
 @Check(
     name = "56-stuck-data-path",
-    covers = "health|progress|diagnosis",
+    covers = HEALTH,
     tests = {"DependencyFaultsTest", "DiagnoseTest"},
     properties = "ashlar.cells=(disk|link) .*")
 @Check(
     name = "56-stuck-services",
-    covers = "health|progress|diagnosis",
+    covers = HEALTH,
     properties = "ashlar.cells=(state|store|target|keys) .*")
 final class DependencyFaultsTest {
   private static final String SLOW = "delay_enter=2500ms";

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.health;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.ACCESS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Scenario
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Check(name = "56-lockouts", tools = "tests faketime", covers = "tls|trust|access")
+@Check(name = "56-lockouts", tools = "tests faketime", covers = ACCESS)
 final class LockoutTest {
   private static final String CONTROLLER = "controller";
 

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.health;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.HEALTH;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The status follows what the disks hold, also while no node uses a volume. */
 @Scenario
-@Check(name = "56-observed-health", covers = "health|observe|status")
+@Check(name = "56-observed-health", covers = HEALTH)
 final class ObservedHealthTest {
   private static final String DAMAGE = TOP + "/deploy/dev/lib/damage";
   private static final List<String> NODES = List.of("node1", "node2");

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.health;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_IDENTITY;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** A machine is restored from an image. Its old data is never served unless an operator says so. */
 @Scenario
-@Check(name = "56-reverted-node")
+@Check(name = "56-reverted-node", covers = NODE_IDENTITY)
 final class RevertedNodeTest {
   private static final String DAMAGE = Release.checkout() + "/deploy/dev/lib/damage";
   private static final long SIZE_BYTES = 16L << 20;

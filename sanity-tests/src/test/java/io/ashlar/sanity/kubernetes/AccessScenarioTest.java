@@ -1,5 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.ACCESS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,11 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Self-service by Kubernetes RBAC, and a rotation of the authority, as their guides describe them.
  */
-@Check(
-    name = "88-access",
-    needs = Need.KUBERNETES,
-    sharing = Sharing.CLUSTER,
-    covers = "tls|trust|access")
+@Check(name = "88-access", needs = Need.KUBERNETES, sharing = Sharing.CLUSTER, covers = ACCESS)
 final class AccessScenarioTest extends KubernetesScenario {
   @TempDir Path folder;
 

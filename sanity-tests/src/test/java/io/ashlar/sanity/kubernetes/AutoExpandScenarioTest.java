@@ -1,5 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
     name = "85-auto-expand",
     needs = Need.KUBERNETES,
     sharing = Sharing.CLUSTER,
-    covers = "expand")
+    covers = VOLUMES)
 final class AutoExpandScenarioTest extends KubernetesScenario {
   private static final String NAME = "growing";
 

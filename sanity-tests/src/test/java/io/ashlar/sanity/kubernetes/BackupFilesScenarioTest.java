@@ -1,5 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SCHEDULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
@@ -13,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
  * A schedule with hooks backs up to a target under the cluster key, and a tenant copies files out.
  */
 @NeedsMachines("uses the nodes' directories")
-@Check(name = "88-backup-hooks", needs = Need.KUBERNETES, covers = "backup|history")
+@Check(
+    name = "88-backup-hooks",
+    needs = Need.KUBERNETES,
+    covers = {BACKUPS, SCHEDULES})
 final class BackupFilesScenarioTest extends KubernetesScenario {
   @TempDir Path folder;
 

@@ -1,5 +1,9 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.KUBERNETES_INTEGRATION;
+import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SCHEDULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.backup.S3Server;
@@ -17,7 +21,11 @@ import org.junit.jupiter.api.Test;
  * and restored in its own namespace only.
  */
 @NeedsMachines("uses the nodes' directories")
-@Check(name = "88-backup-resources", needs = Need.KUBERNETES, sharing = Sharing.CLUSTER)
+@Check(
+    name = "88-backup-resources",
+    needs = Need.KUBERNETES,
+    sharing = Sharing.CLUSTER,
+    covers = {BACKUPS, SCHEDULES, RESTORES, KUBERNETES_INTEGRATION})
 final class BackupScenarioTest extends KubernetesScenario {
   @AutoClose("kill")
   private S3Server s3;

@@ -1,6 +1,8 @@
 package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
+import static io.ashlar.sanity.internal.checks.ProductFeature.NETWORK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.Report;
@@ -18,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
  * faults.
  */
 @NeedsMachines("cuts the links of nodes")
-@Check(name = "81-bad-link", needs = Need.KUBERNETES, covers = "failover|drain|orchestrator")
+@Check(
+    name = "81-bad-link",
+    needs = Need.KUBERNETES,
+    covers = {FAILOVER, NETWORK})
 final class BadLinkTest extends KubernetesScenario {
   private final Database database = new Database(kube, "db-bad-link");
 

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.BENCH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,11 +10,7 @@ import io.ashlar.sanity.internal.checks.Check.Sharing;
 import org.junit.jupiter.api.Test;
 
 /** {@code kubectl ashlar bench}. */
-@Check(
-    name = "89-bench-job",
-    needs = Need.KUBERNETES,
-    sharing = Sharing.CLUSTER,
-    covers = "^controller/cli/.*[Bb]ench")
+@Check(name = "89-bench-job", needs = Need.KUBERNETES, sharing = Sharing.CLUSTER, covers = BENCH)
 final class BenchScenarioTest extends KubernetesScenario {
   @Test
   void measuresAClassAndRemovesAVolumeThatItWouldKeep() throws Exception {

@@ -1,6 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MULTI_ATTACH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.Commands;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A qcow2 image becomes a ReadWriteMany block claim, which pods on two nodes use like KubeVirt's.
  */
 @NeedsMachines("powers nodes off")
-@Check(name = "88-block-sharing", needs = Need.KUBERNETES)
+@Check(name = "88-block-sharing", needs = Need.KUBERNETES, covers = MULTI_ATTACH)
 final class BlockSharingTest extends KubernetesScenario {
   private static final String CLAIM = "disk";
 

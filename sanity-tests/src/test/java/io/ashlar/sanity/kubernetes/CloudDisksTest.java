@@ -2,6 +2,7 @@ package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_IDENTITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
@@ -17,10 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Pools in claims of another class: every storage node is replaced, and the disks follow. */
 @NeedsMachines("powers nodes off")
-@Check(
-    name = "83-cloud-disks",
-    needs = Need.KUBERNETES,
-    covers = "/src/main/.*(/disks/|PoolClaim|AttachedClaim|ClaimWatcher)")
+@Check(name = "83-cloud-disks", needs = Need.KUBERNETES, covers = NODE_IDENTITY)
 final class CloudDisksTest extends KubernetesScenario {
   private static final String CLAIM = "ashlar.io/pool-claim";
   private static final String INCARNATIONS = ".status.record.membership.members[*].incarnation";

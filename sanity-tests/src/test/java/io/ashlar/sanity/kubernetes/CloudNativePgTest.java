@@ -1,5 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,10 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
     name = "89-cloudnative-pg",
     tier = Tier.NIGHTLY,
     needs = Need.KUBERNETES,
-    covers = {
-      "^sanity-tests/kubernetes/ecosystem/",
-      "/(OperatorClaims|NamespacePlanner|OriginalClaim|ClaimMetadata|DeploymentTool)\\.java"
-    },
+    covers = RESTORES,
+    paths = "^sanity-tests/kubernetes/ecosystem/",
     kubernetes = "--dns",
     before = "sanity-tests/kubernetes/ecosystem/build cloudnative-pg")
 final class CloudNativePgTest extends EcosystemScenario {

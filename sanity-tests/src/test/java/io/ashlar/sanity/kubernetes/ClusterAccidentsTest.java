@@ -1,5 +1,8 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.RECOVERY;
+import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
+import static io.ashlar.sanity.internal.checks.ProductFeature.UNDO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
@@ -15,7 +18,8 @@ import org.junit.jupiter.api.Test;
     name = "87-get-data-back",
     tier = Tier.NIGHTLY,
     needs = {Need.KUBERNETES, Need.PACKAGES},
-    covers = "^docs/get-data-back\\.md$",
+    covers = {UNDO, RESTORES, RECOVERY},
+    paths = "^docs/get-data-back\\.md$",
     tests = {"ClusterAccidentsTest", "DataAccidentsTest", "MachineAccidentsTest"})
 final class ClusterAccidentsTest extends AccidentScenario {
   private static final String DATA_DIR = "/var/lib/ashlar";

@@ -1,5 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.RECOVERY;
+import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
  * and the same manifests bring them back.
  */
 @NeedsMachines("powers nodes off")
-@Check(name = "88-cluster-rebuild", needs = Need.KUBERNETES)
+@Check(
+    name = "88-cluster-rebuild",
+    needs = Need.KUBERNETES,
+    covers = {RESTORES, RECOVERY})
 final class ClusterRebuildTest extends KubernetesScenario {
   private static final String NODE = "worker1";
   private static final long CLUSTER_SECONDS = 600;

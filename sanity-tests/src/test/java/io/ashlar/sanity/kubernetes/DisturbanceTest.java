@@ -2,6 +2,7 @@ package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Faults short of a lost node, under a pod that has asked for the fastest failover. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @NeedsMachines("kills daemons and cuts links")
-@Check(name = "82-disturbances", needs = Need.KUBERNETES, covers = "failover|drain|orchestrator")
+@Check(name = "82-disturbances", needs = Need.KUBERNETES, covers = FAILOVER)
 final class DisturbanceTest extends KubernetesScenario {
   /** About twice the time after which the pod would fail over from a lost node. */
   private static final Duration FAULT = Duration.ofSeconds(35);

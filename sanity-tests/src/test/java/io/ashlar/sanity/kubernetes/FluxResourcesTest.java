@@ -1,6 +1,9 @@
 package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.KUBERNETES_INTEGRATION;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MIRRORS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
@@ -20,10 +23,8 @@ import org.junit.jupiter.api.Test;
     name = "89-flux-resources",
     tier = Tier.NIGHTLY,
     needs = Need.KUBERNETES,
-    covers = {
-      "^sanity-tests/kubernetes/ecosystem/",
-      "/(OperatorClaims|NamespacePlanner|OriginalClaim|ClaimMetadata|DeploymentTool)\\.java"
-    },
+    covers = {KUBERNETES_INTEGRATION, RESTORES, MIRRORS},
+    paths = "^sanity-tests/kubernetes/ecosystem/",
     kubernetes = "--dns",
     before = "sanity-tests/kubernetes/ecosystem/build flux")
 final class FluxResourcesTest extends FluxScenario {

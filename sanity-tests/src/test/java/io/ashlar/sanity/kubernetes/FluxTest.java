@@ -1,5 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
+import static io.ashlar.sanity.internal.checks.ProductFeature.UPGRADES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.FeatureLevel;
@@ -17,10 +19,8 @@ import org.junit.jupiter.api.Test;
     name = "89-flux",
     tier = Tier.NIGHTLY,
     needs = Need.KUBERNETES,
-    covers = {
-      "^sanity-tests/kubernetes/ecosystem/",
-      "/(OperatorClaims|NamespacePlanner|OriginalClaim|ClaimMetadata|DeploymentTool)\\.java"
-    },
+    covers = {UPGRADES, RESTORES},
+    paths = "^sanity-tests/kubernetes/ecosystem/",
     kubernetes = "--dns --plain",
     before = "sanity-tests/kubernetes/ecosystem/build flux")
 final class FluxTest extends FluxScenario {

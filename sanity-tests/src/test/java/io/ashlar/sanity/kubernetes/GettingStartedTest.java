@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Check(
     name = "87-getting-started",
     needs = Need.KUBERNETES,
-    covers = {"^docs/getting-started\\.md$", "/quick-start$"},
+    paths = {"^docs/getting-started\\.md$", "/quick-start$"},
     before = "deploy/package/build")
 final class GettingStartedTest extends KubernetesScenario {
   @Test

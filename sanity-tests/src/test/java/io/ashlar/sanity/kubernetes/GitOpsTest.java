@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An installation from rendered manifests, as Argo CD and Kustomize apply them. */
 @NeedsMachines("installs the chart itself and changes the default class")
-@Check(name = "86-gitops", needs = Need.KUBERNETES, covers = "^deploy/(helm|manifests|examples)/")
+@Check(name = "86-gitops", needs = Need.KUBERNETES, paths = "^deploy/(helm|manifests|examples)/")
 final class GitOpsTest extends KubernetesScenario {
   /** Longer than the sidecars wait for the CSI socket. */
   private static final Duration SLOW_START = Duration.ofSeconds(45);

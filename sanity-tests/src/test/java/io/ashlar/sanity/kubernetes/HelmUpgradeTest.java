@@ -1,5 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.UPGRADES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +21,8 @@ import org.junit.jupiter.api.Test;
     name = "84-helm-upgrade",
     needs = Need.KUBERNETES,
     kubernetes = "--plain",
-    covers = "^deploy/(helm|manifests|examples)/")
+    covers = UPGRADES,
+    paths = "^deploy/(helm|manifests|examples)/")
 final class HelmUpgradeTest extends KubernetesScenario {
   private static final String NEXT = "ashlar.io/ashlar:next";
 

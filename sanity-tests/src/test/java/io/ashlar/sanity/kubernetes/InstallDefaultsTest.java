@@ -1,5 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.ENCRYPTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.FeatureLevel;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a plain installation gives: encryption with no set-up, and pod placement. */
 @NeedsMachines("relabels nodes")
-@Check(name = "86-install-defaults", needs = Need.KUBERNETES, covers = "seal|keys")
+@Check(name = "86-install-defaults", needs = Need.KUBERNETES, covers = ENCRYPTION)
 final class InstallDefaultsTest extends KubernetesScenario {
   private static final String KEY = "secret/ashlar-cluster-key";
 

@@ -1,6 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.ISCSI;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
     tier = Tier.NIGHTLY,
     needs = Need.KUBERNETES,
     tools = "tests iscsi",
-    covers = "^.*[Ii]scsi")
+    covers = ISCSI)
 final class IscsiFailoverTest extends KubernetesScenario {
   private static final int WRITES = 250;
   private static final String TARGET = "ashlar.io/iscsi-target=iscsi-disk";

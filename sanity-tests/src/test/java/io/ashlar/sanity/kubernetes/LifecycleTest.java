@@ -1,6 +1,9 @@
 package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
+import static io.ashlar.sanity.internal.checks.ProductFeature.UPGRADES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.FeatureLevel;
@@ -24,7 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
     name = "80-lifecycle",
     tier = Tier.CI,
     needs = {Need.KUBERNETES, Need.PACKAGES},
-    kubernetes = "--plain")
+    kubernetes = "--plain",
+    covers = {UPGRADES, FAILOVER, BACKUPS},
+    paths = "^deploy/(helm|package)/")
 final class LifecycleTest extends KubernetesScenario {
   private static final String HELM_UPGRADE =
       "helm upgrade ashlar $ASHLAR_PACKAGES/$chart_file --reset-then-reuse-values --wait"

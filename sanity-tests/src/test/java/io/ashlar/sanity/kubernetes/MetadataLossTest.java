@@ -1,5 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.RECOVERY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
  * The CRDs are protected; once they are deleted anyway, the recovery guide brings everything back.
  */
 @NeedsMachines("deletes the CRDs and searches every disk")
-@Check(name = "87-metadata-loss", needs = Need.KUBERNETES, covers = "recovery")
+@Check(name = "87-metadata-loss", needs = Need.KUBERNETES, covers = RECOVERY)
 final class MetadataLossTest extends KubernetesScenario {
   @Test
   void recoversVolumesSnapshotsAndClaims() throws Exception {

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.MIGRATION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,11 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kubectl ashlar migrate}, from local PersistentVolumes and between classes. */
 @NeedsMachines("uses the nodes' directories")
-@Check(
-    name = "89-migrate",
-    needs = Need.KUBERNETES,
-    sharing = Sharing.CLUSTER,
-    covers = "^controller/cli/.*/(migrate|claim|copy)/")
+@Check(name = "89-migrate", needs = Need.KUBERNETES, sharing = Sharing.CLUSTER, covers = MIGRATION)
 final class MigrationScenarioTest extends KubernetesScenario {
   private static final String NODE = "worker1";
   private static final String DEVICE = "/dev/data";

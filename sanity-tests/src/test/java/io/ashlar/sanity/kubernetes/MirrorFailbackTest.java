@@ -1,6 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MIRRORS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,11 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the other cluster is cut off meanwhile.
  */
 @NeedsMachines("starts a second cluster")
-@Check(
-    name = "88-mirror-failback",
-    tier = Tier.NIGHTLY,
-    needs = Need.KUBERNETES,
-    covers = "mirror|standby")
+@Check(name = "88-mirror-failback", tier = Tier.NIGHTLY, needs = Need.KUBERNETES, covers = MIRRORS)
 final class MirrorFailbackTest extends KubernetesScenario {
   private static final List<String> CLAIMS = List.of("data", "log");
   private static final String MIRROR = "ashlarmirror/shop";

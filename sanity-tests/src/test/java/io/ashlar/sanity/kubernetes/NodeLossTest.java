@@ -1,6 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.Report;
@@ -17,11 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A node is lost together with the leading controller. The test only causes the fault. */
 @NeedsMachines("powers nodes off")
-@Check(
-    name = "81-node-loss",
-    needs = Need.KUBERNETES,
-    sharing = Sharing.CLUSTER,
-    covers = "failover|drain|orchestrator")
+@Check(name = "81-node-loss", needs = Need.KUBERNETES, sharing = Sharing.CLUSTER, covers = FAILOVER)
 final class NodeLossTest extends KubernetesScenario {
   private static final String FAST = "storageos.com/fenced: \"true\"";
 

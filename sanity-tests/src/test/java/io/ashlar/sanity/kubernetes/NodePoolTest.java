@@ -1,5 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
+import static io.ashlar.sanity.internal.checks.ProductFeature.PLACEMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +12,10 @@ import org.junit.jupiter.api.Test;
 
 /** What managed node pools have and do: virtual, Karpenter and full nodes, and mass cordons. */
 @NeedsMachines("powers nodes off")
-@Check(name = "83-node-pool", needs = Need.KUBERNETES, covers = "failover|drain|orchestrator")
+@Check(
+    name = "83-node-pool",
+    needs = Need.KUBERNETES,
+    covers = {FAILOVER, PLACEMENT})
 final class NodePoolTest extends KubernetesScenario {
   private static final String GUARDS = "ashlar.io/drain-guard";
 

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.UNDO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,11 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @NeedsMachines("runs an object store beside the nodes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.CONCURRENT)
-@Check(
-    name = "89-operations",
-    needs = Need.KUBERNETES,
-    sharing = Sharing.CLUSTER,
-    covers = "/src/main/.*(/operation/|Rewind|Replace|Holds|VolumeSwap)")
+@Check(name = "89-operations", needs = Need.KUBERNETES, sharing = Sharing.CLUSTER, covers = UNDO)
 final class OperationsScenarioTest extends KubernetesScenario {
   /** Writes as it shuts down, which the file "busy" delays, and syncs nothing. */
   private static final String CONTAINER =

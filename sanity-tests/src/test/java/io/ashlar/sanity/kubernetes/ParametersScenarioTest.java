@@ -1,5 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.PLACEMENT;
+import static io.ashlar.sanity.internal.checks.ProductFeature.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.Test;
     name = "85-parameters",
     needs = Need.KUBERNETES,
     sharing = Sharing.CLUSTER,
-    covers = "space|placement|reconcile")
+    covers = {VOLUMES, PLACEMENT})
 final class ParametersScenarioTest extends KubernetesScenario {
   private static final String ZONE = "topology.kubernetes.io/zone";
   private static final String RACK = "example.com/rack";

@@ -1,5 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
+import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
@@ -15,14 +17,16 @@ import org.junit.jupiter.api.Test;
     needs = Need.KUBERNETES,
     tools = "tests guest-worker",
     tests = {"RealNodeRebootTest", "RealNodeLvmTest", "RealNodeSharedTest"},
-    kubernetes = "--guest 6.1")
+    kubernetes = "--guest 6.1",
+    covers = {FRONT_ENDS, FAILOVER})
 @Check(
     name = "89-real-outages-ublk",
     tier = Tier.GUEST,
     needs = Need.KUBERNETES,
     tools = "tests guest-worker",
     tests = {"RealNodeRebootTest", "RealNodeLvmTest", "RealNodeSharedTest"},
-    kubernetes = "--guest 7.2")
+    kubernetes = "--guest 7.2",
+    covers = {FRONT_ENDS, FAILOVER})
 final class RealNodeRebootTest extends RealNodeWriters {
   /** Before any failover, after which Kubernetes may detach a volume that is still mounted. */
   @Test

@@ -1,5 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check;
@@ -15,13 +17,15 @@ import org.junit.jupiter.api.Test;
     tier = Tier.GUEST,
     needs = Need.KUBERNETES,
     tools = "tests guest-worker",
-    kubernetes = "--guest 6.1")
+    kubernetes = "--guest 6.1",
+    covers = {FRONT_ENDS, MOUNTS})
 @Check(
     name = "89-real-node-ublk",
     tier = Tier.GUEST,
     needs = Need.KUBERNETES,
     tools = "tests guest-worker",
-    kubernetes = "--guest 7.2")
+    kubernetes = "--guest 7.2",
+    covers = {FRONT_ENDS, MOUNTS})
 final class RealNodeTest extends RealNodeWriters {
   private static final String WORKING_SET_MILLIS = "/sys/kernel/mm/lru_gen/min_ttl_ms";
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
     name = "89-release-install",
     needs = {Need.KUBERNETES, Need.ALL_PACKAGES},
     tools = "tests push",
-    covers = "^deploy/package/")
+    paths = "^deploy/package/")
 final class ReleaseInstallTest extends KubernetesScenario {
   private static final int PORT = 5000;
   private static final String REGISTRY = "127.0.0.1:" + PORT + "/storage";

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.UNDO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
     name = "89-replacement-outage",
     needs = Need.KUBERNETES,
     sharing = Sharing.CLUSTER,
-    covers = "/src/main/.*(/operation/|Rewind|Replace|Holds|VolumeSwap)")
+    covers = UNDO)
 final class ReplacementOutageTest extends KubernetesScenario {
   private static final String UNREACHABLE = "no reachable in-sync replica";
 

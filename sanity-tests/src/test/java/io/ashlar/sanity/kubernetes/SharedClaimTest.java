@@ -2,6 +2,7 @@ package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SHARES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,11 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** A ReadWriteMany claim, encrypted under its own Secret, through a power-off and a drain. */
 @NeedsMachines("powers nodes off")
-@Check(
-    name = "88-shared-claim",
-    needs = Need.KUBERNETES,
-    tools = "tests nfs",
-    covers = "share|gateway")
+@Check(name = "88-shared-claim", needs = Need.KUBERNETES, tools = "tests nfs", covers = SHARES)
 final class SharedClaimTest extends KubernetesScenario {
   private static final int BATCH = 8;
 

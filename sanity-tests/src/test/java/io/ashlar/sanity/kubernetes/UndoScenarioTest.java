@@ -1,5 +1,8 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.CLONES;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SNAPSHOTS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.UNDO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,11 +20,7 @@ import org.junit.jupiter.api.Test;
     name = "89-undo",
     needs = Need.KUBERNETES,
     sharing = Sharing.CLUSTER,
-    covers = {
-      "snapshot",
-      "/src/main/.*(Clone|SourceLink|LinkSupervisor|Branch)",
-      "/src/main/.*(/operation/|Rewind|Replace|Holds|VolumeSwap)"
-    },
+    covers = {UNDO, SNAPSHOTS, CLONES},
     tests = {"UndoScenarioTest", "BranchScenarioTest"})
 final class UndoScenarioTest extends PostgresScenario {
   @Test

@@ -1,5 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,10 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
     name = "89-velero",
     tier = Tier.NIGHTLY,
     needs = Need.KUBERNETES,
-    covers = {
-      "^sanity-tests/kubernetes/ecosystem/",
-      "/(OperatorClaims|NamespacePlanner|OriginalClaim|ClaimMetadata|DeploymentTool)\\.java"
-    },
+    covers = {BACKUPS, RESTORES},
+    paths = "^sanity-tests/kubernetes/ecosystem/",
     kubernetes = "--dns",
     before = "sanity-tests/kubernetes/ecosystem/build velero")
 final class VeleroTest extends EcosystemScenario {

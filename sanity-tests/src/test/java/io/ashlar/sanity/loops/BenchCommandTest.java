@@ -1,6 +1,7 @@
 package io.ashlar.sanity.loops;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.BENCH;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code ashlar bench} on nodes with disk loops and discards. */
 @Scenario
-@Check(name = "59-bench-command", covers = "^controller/cli/.*[Bb]ench")
+@Check(name = "59-bench-command", covers = BENCH)
 final class BenchCommandTest {
 
   private static String bench(TestCluster cluster, String prefix, String arguments)

@@ -2,6 +2,7 @@ package io.ashlar.sanity.loops;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_DAEMON;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -33,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
     name = "93-class-isolation",
     tier = Tier.BENCHMARK,
     properties = "bench.seconds=2",
-    full = "bench.seconds=10")
+    full = "bench.seconds=10",
+    covers = NODE_DAEMON)
 final class DiskClassesBenchmark {
   private static final int SECONDS = Integer.getInteger("bench.seconds", 5);
   private static final int ROUNDS = Integer.getInteger("bench.rounds", 5);

@@ -2,6 +2,7 @@ package io.ashlar.sanity.loops;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MULTI_ATTACH;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
     name = "93-forwarding",
     tier = Tier.BENCHMARK,
     properties = "bench.seconds=2",
-    full = "bench.seconds=10")
+    full = "bench.seconds=10",
+    covers = MULTI_ATTACH)
 final class ForwardingBenchmark {
   private static final int SECONDS = Integer.getInteger("bench.seconds", 2);
   private static final int ROUNDS = Integer.getInteger("bench.rounds", 5);

@@ -1,5 +1,8 @@
 package io.ashlar.sanity.mounts;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_DAEMON;
 import static io.ashlar.sanity.internal.fixture.Waits.awaitValue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,7 +34,7 @@ import org.junit.jupiter.api.Test;
 @Scenario
 @Check(
     name = "71-dead-mounts",
-    covers = {"sys", "^node/src/.*/(csi|mount|attach|frontend)/"})
+    covers = {NODE_DAEMON, FRONT_ENDS, MOUNTS})
 final class DeadMountsTest {
   private static final String NODE = "node1";
   private static final String OTHER = "node2";

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.mounts;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.ISCSI;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** The iSCSI target without capabilities on a replicated volume, used from another machine. */
 @Scenario
-@Check(name = "iscsi-target", tier = Tier.NIGHTLY, tools = "tests iscsi", covers = "iscsi")
+@Check(name = "iscsi-target", tier = Tier.NIGHTLY, tools = "tests iscsi", covers = ISCSI)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class IscsiTargetTest {
   private static final String NAME = "iqn.2026-01.io.ashlar:test";

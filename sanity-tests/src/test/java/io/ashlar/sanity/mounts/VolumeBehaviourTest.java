@@ -1,5 +1,8 @@
 package io.ashlar.sanity.mounts;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,7 +26,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Check(
     name = "71-volumes",
     tools = "tests volumes",
-    covers = {"sys", "^node/src/.*/(csi|mount|attach|frontend)/"})
+    covers = {VOLUMES, FRONT_ENDS, MOUNTS})
 final class VolumeBehaviourTest extends VolumeScenario {
   private static final long SIZE = 320 * MIB;
   static final List<String> FILE_SYSTEMS = List.of("ext4", "xfs");

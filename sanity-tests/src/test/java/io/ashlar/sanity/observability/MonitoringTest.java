@@ -1,5 +1,6 @@
 package io.ashlar.sanity.observability;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.METRICS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.observability.SampleVolumes.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Check(
     name = "61-monitoring",
     tools = "tests monitoring",
-    covers = {"Metrics\\.java$", "/monitoring/", "/metrics\\.md$", "/alert-tests\\.yaml$"},
+    covers = METRICS,
+    paths = {"/monitoring/", "/metrics\\.md$", "/alert-tests\\.yaml$"},
     before = "promtool test rules sanity-tests/src/test/resources/alert-tests.yaml")
 final class MonitoringTest {
   static final String RULES = "deploy/helm/ashlar/monitoring/alerts.yaml";

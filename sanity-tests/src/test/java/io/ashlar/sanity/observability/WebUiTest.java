@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Check(
     name = "64-web-ui",
     tools = "tests browser",
-    covers = {"^controller/ui/", "^controller/src/main/resources/"},
+    paths = {"^controller/ui/", "^controller/src/main/resources/"},
     before = {
       "controller/ui/scripts/install --dev",
       "controller/ui/build",

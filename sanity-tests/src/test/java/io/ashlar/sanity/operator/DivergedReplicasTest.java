@@ -1,5 +1,6 @@
 package io.ashlar.sanity.operator;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.COMPARISON;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,9 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * differ. The upgrade finds that, and the printed command repairs it.
  */
 @Scenario
-@Check(
-    name = "76-diverged-replicas",
-    covers = {"/comparison/", "/Comparison", "/Divergence"})
+@Check(name = "76-diverged-replicas", covers = COMPARISON)
 final class DivergedReplicasTest {
   private static final Pattern REPAIR = Pattern.compile("ashlar volume verify \\S+ --keep \\S+");
 

@@ -1,5 +1,7 @@
 package io.ashlar.sanity.operator;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.ACCESS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.API;
 import static io.ashlar.sanity.internal.fixture.Checkout.locate;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Check(
     name = "63-kubectl-plugin",
     tools = "tests jq",
-    covers = {"tls|trust|access", "^controller/cli/", "^controller/src/main/.*/api/"})
+    covers = {API, ACCESS})
 final class KubectlPluginTest {
   private static final Path TOP = Path.of(System.getProperty("ashlar.top", ".."));
 

@@ -1,5 +1,8 @@
 package io.ashlar.sanity.operator;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.API;
+import static io.ashlar.sanity.internal.checks.ProductFeature.HEALTH;
+import static io.ashlar.sanity.internal.checks.ProductFeature.METRICS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Check(
     name = "51-operator",
     tools = "tests jq",
-    covers = {"health|observe|status", "^controller/cli/", "^controller/src/main/.*/api/"})
+    covers = {API, HEALTH, METRICS})
 final class OperatorCommandsTest {
 
   @TempDir private static Path work;

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.operator;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.REPLICATION;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every node loses power under mounted volumes, and node3 does not return. */
 @Scenario
-@Check(name = "53-power-loss-wait", covers = "^replication/src/.*/(protocol|runtime|wire|net|sim)/")
+@Check(name = "53-power-loss-wait", covers = REPLICATION)
 final class PowerLossWaitTest {
   private static final String END = "until \\d\\d:\\d\\d:\\d\\d UTC";
   private static final String RISK = "discards unflushed writes";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Check(
     name = "chart-lint",
     needs = Need.CLASSES,
-    covers = {"^deploy/helm/", "^sanity-tests/go/kube-linter/"})
+    paths = {"^deploy/helm/", "^sanity-tests/go/kube-linter/"})
 final class ChartLintTest {
   /** Unoptimized, because compiling it takes far longer than running it. */
   private static final String BUILD =

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
     name = "67-refused-release",
     needs = Need.CLASSES,
     tools = "tests push",
-    covers = "^deploy/package/")
+    paths = "^deploy/package/")
 final class RefusedReleaseTest {
   private static final String RELEASE_EMPTY_IMAGES =
       """

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
     name = "67-release",
     tier = Tier.GUEST,
     needs = Need.ALL_PACKAGES,
-    tools = "tests push guest-arm64 jq")
+    tools = "tests push guest-arm64 jq",
+    paths = "^deploy/package/")
 final class ReleaseTest {
   private static String version;
 

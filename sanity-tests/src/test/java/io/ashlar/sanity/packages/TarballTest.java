@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
     name = "66-packages",
     needs = Need.PACKAGES,
     tools = "tests standalone push",
-    covers = {"^deploy/(image|package)/", "/standalone\\.md$"},
+    paths = {"^deploy/(image|package)/", "/standalone\\.md$"},
     full = "ashlar.rebuild=true",
     tests = {"ChecksumTest", "TarballTest", "PushTest", "PackagedChartTest", "InventoryTest"})
 final class TarballTest {

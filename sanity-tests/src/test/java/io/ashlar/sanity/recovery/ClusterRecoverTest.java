@@ -1,6 +1,7 @@
 package io.ashlar.sanity.recovery;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.RECOVERY;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * Volumes of the first release survive an upgrade and then the loss of everything but the disks.
  */
 @Scenario
-@Check(name = "49-cluster-recover", covers = "recovery")
+@Check(name = "49-cluster-recover", covers = RECOVERY)
 final class ClusterRecoverTest {
   private static final List<String> MACHINES = List.of("controller", "node1", "node2");
 

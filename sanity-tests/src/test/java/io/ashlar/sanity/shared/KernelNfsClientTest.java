@@ -2,6 +2,7 @@ package io.ashlar.sanity.shared;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SHARES;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,11 +31,7 @@ import org.junit.jupiter.api.Test;
  * Two guests mount shared volumes through the node plugin; two other nodes store and serve them.
  */
 @Scenario
-@Check(
-    name = "79-shared-guests",
-    tier = Tier.GUEST,
-    tools = "tests nfs guest",
-    covers = "share|gateway")
+@Check(name = "79-shared-guests", tier = Tier.GUEST, tools = "tests nfs guest", covers = SHARES)
 final class KernelNfsClientTest {
   private static final List<String> CLIENTS = List.of("node3", "node4");
 

@@ -1,6 +1,7 @@
 package io.ashlar.sanity.shared;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SHARES;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,11 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** pjdfstest and fsx on a shared volume that a guest's kernel mounts, across a server failover. */
 @Scenario
-@Check(
-    name = "posix-suites",
-    tier = Tier.GUEST,
-    tools = "nfs guest posix",
-    covers = "share|gateway")
+@Check(name = "posix-suites", tier = Tier.GUEST, tools = "nfs guest posix", covers = SHARES)
 final class PosixSuitesTest {
   private static final String CLIENT = "node3";
 

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.shared;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.SHARES;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** A guest whose NFS client asks for directory delegations, as Linux does from 6.19. */
 @Scenario
-@Check(name = "79-nfs-versions", tier = Tier.GUEST, tools = "tests nfs guest")
+@Check(name = "79-nfs-versions", tier = Tier.GUEST, tools = "tests nfs guest", covers = SHARES)
 @Check(
     name = "79-nfs-versions",
     tests = {

@@ -2,6 +2,7 @@ package io.ashlar.sanity.shared;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SHARES;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 
 import io.ashlar.csi.v1.CreateVolumeRequest;
@@ -29,7 +30,8 @@ import org.junit.jupiter.api.Test;
     name = "92-shared-bench",
     tier = Tier.BENCHMARK,
     tools = "tests nfs",
-    full = {"bench.mebibytes=32", "bench.rounds=5", "bench.warmUpSeconds=12"})
+    full = {"bench.mebibytes=32", "bench.rounds=5", "bench.warmUpSeconds=12"},
+    covers = SHARES)
 final class SharedVolumeBenchmark {
   private static final int MEBIBYTES = Integer.getInteger("bench.mebibytes", 16);
   private static final int ROUNDS = Integer.getInteger("bench.rounds", 1);

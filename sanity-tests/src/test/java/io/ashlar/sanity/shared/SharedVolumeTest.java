@@ -1,5 +1,6 @@
 package io.ashlar.sanity.shared;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.SHARES;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Shared volumes through CSI, with libnfs clients on two nodes and TLS between them. */
 @Scenario
-@Check(name = "71-shared", tools = "tests nfs", covers = "share|gateway")
+@Check(name = "71-shared", tools = "tests nfs", covers = SHARES)
 final class SharedVolumeTest {
   @TempDir static Path folder;
 

@@ -1,5 +1,6 @@
 package io.ashlar.sanity.space;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.SPACE;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A pool fills while its volumes are in use, and no operator acts. */
 @Scenario
-@Check(name = "57-filling-pool", covers = "space|placement|reconcile")
+@Check(name = "57-filling-pool", covers = SPACE)
 final class FillingPoolTest {
 
   @Test

@@ -1,5 +1,7 @@
 package io.ashlar.sanity.space;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.PLACEMENT;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SPACE;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static io.ashlar.sanity.internal.fixture.Waits.awaitValue;
@@ -23,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three pools are 74% full, and one node stays off. */
 @Scenario
-@Check(name = "57-rebuild-space", covers = "space|placement|reconcile")
+@Check(
+    name = "57-rebuild-space",
+    covers = {PLACEMENT, SPACE})
 final class RebuildSpaceTest {
   private static final long MIB = 1 << 20;
   private static final int VOLUMES = 12;

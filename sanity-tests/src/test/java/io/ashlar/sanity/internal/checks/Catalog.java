@@ -35,7 +35,9 @@ final class Catalog {
     Path root = top.resolve(SOURCES);
     Map<Path, Long> annotations = countAnnotations(root);
     List<Path> sources = new ArrayList<>(annotations.keySet());
-    sources.add(root.resolve(Check.class.getName().replace('.', '/') + ".java"));
+    for (Class<?> type : List.of(Check.class, ProductFeature.class)) {
+      sources.add(root.resolve(type.getName().replace('.', '/') + ".java"));
+    }
     List<Definition> checks = new ArrayList<>();
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {

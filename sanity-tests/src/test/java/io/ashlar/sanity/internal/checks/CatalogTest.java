@@ -38,7 +38,6 @@ final class CatalogTest {
   @Test
   void everyCheckNamesTestsOrAScriptThatExist() throws Exception {
     for (Definition check : checks) {
-      assertThat(Changes.covered(check)).as(check.name()).rejects("");
       for (Check run : check.runs()) {
         if (!check.isScript()) {
           for (String test : check.tests(run)) {

@@ -4,49 +4,82 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Which checks the changes since a base commit can break. Uncommitted changes count. */
+/** The files that have changed since a commit, uncommitted ones too, and what they can break. */
 final class Changes {
-  private static final String FILES =
-      """
-      for name in ${ASHLAR_BASE:-'@{upstream}' origin/main main}; do
-        base=$(git merge-base -- HEAD "$name") && break
-      done
-      [ -n "$base" ] && git diff --name-only --no-renames "$base" && git ls-files --others --exclude-standard
-      """;
+  private final Path top;
+  private final List<String> files;
+  private final Set<ProductFeature> features = EnumSet.noneOf(ProductFeature.class);
 
-  private Changes() {}
+  Changes(Path top, FeatureMap map, List<String> files) {
+    this.top = top;
+    this.files = files;
+    files.forEach(file -> map.rowOf(file).ifPresent(row -> features.add(row.feature())));
+  }
 
+  /** Empty if git does not know the commit. */
+  static Optional<Changes> since(Workspace workspace, String commit)
+      throws IOException, InterruptedException {
+    Workspace.Result tracked =
+        workspace.git("diff", "--name-only", "--no-renames", "--end-of-options", commit, "--");
+    if (!tracked.succeeded()) {
+      return Optional.empty();
+    }
+    String untracked = workspace.git("ls-files", "--others", "--exclude-standard").output();
+    List<String> files = Stream.concat(tracked.output().lines(), untracked.lines()).toList();
+    return Optional.of(new Changes(workspace.top(), FeatureMap.read(workspace.top()), files));
+  }
+
+  /** The checks that the changes since ASHLAR_BASE, the upstream branch or main can break. */
   static List<Definition> affected(Workspace workspace, List<Definition> checks)
       throws IOException, InterruptedException {
-    Workspace.Result changed = workspace.query(FILES);
-    if (!changed.succeeded()) {
-      workspace
-          .err()
-          .println("no base commit: every file counts as changed. Set ASHLAR_BASE to narrow that.");
-      return checks;
+    List<String> bases =
+        workspace.isSet("ASHLAR_BASE")
+            ? List.of(workspace.variable("ASHLAR_BASE", ""))
+            : List.of("@{upstream}", "origin/main", "main");
+    for (String name : bases) {
+      Workspace.Result base = workspace.git("merge-base", "--", "HEAD", name);
+      Optional<Changes> changes =
+          base.succeeded() ? since(workspace, base.output()) : Optional.empty();
+      if (changes.isPresent()) {
+        return changes.get().affected(checks);
+      }
     }
+    workspace
+        .err()
+        .println("no base commit: every file counts as changed. Set ASHLAR_BASE to narrow that.");
+    return checks;
+  }
+
+  List<Definition> affected(List<Definition> checks) throws IOException {
     List<Definition> affected = new ArrayList<>();
     for (Definition check : checks) {
-      if (changed.output().lines().anyMatch(covered(check).or(ownCode(workspace.top(), check)))) {
+      if (!reasons(check).isEmpty()) {
         affected.add(check);
       }
     }
     return affected;
   }
 
-  static Predicate<String> covered(Definition check) {
-    Predicate<String> any = _ -> false;
-    for (String entry : check.runs().getFirst().covers()) {
-      any =
-          any.or(
-              Pattern.compile(entry.matches("[a-z|]+") ? "/src/main/.*/(" + entry + ")/" : entry)
-                  .asPredicate());
+  /** The check's features that have changed, or else the first of its other files that has. */
+  List<String> reasons(Definition check) throws IOException {
+    List<String> changed =
+        check.covers().stream().filter(features::contains).map(Enum::name).toList();
+    if (!changed.isEmpty()) {
+      return changed;
     }
-    return any;
+    Predicate<String> covered = ownCode(top, check);
+    for (Pattern path : check.paths()) {
+      covered = covered.or(path.asPredicate());
+    }
+    return files.stream().filter(covered).limit(1).toList();
   }
 
   /** A class's package; or a script, with the libraries and test code that it names. */

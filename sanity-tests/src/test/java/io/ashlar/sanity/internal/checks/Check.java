@@ -26,11 +26,14 @@ public @interface Check {
   /** The groups of {@code deploy/dev/prepare} to install, separated by spaces. */
   String tools() default "tests";
 
+  /** {@code --changed} selects it for their code, besides its own package and its paths. */
+  ProductFeature[] covers() default {};
+
   /**
-   * What {@code --changed} selects it for, besides its own package: names of product packages, such
-   * as "pool|disk", or regular expressions for paths.
+   * Regular expressions for other files that it covers. The product's Java files belong to
+   * features, so only a check of whole modules names them here.
    */
-  String[] covers() default {};
+  String[] paths() default {};
 
   /** What to run instead of the whole class, in order: "#method", "Class" or "Class#method". */
   String[] tests() default {};

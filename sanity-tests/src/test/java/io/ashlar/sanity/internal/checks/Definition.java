@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -63,6 +64,14 @@ record Definition(Path source, List<Check> runs) {
 
   String tools() {
     return runs.getFirst().tools();
+  }
+
+  List<ProductFeature> covers() {
+    return List.of(runs.getFirst().covers());
+  }
+
+  List<Pattern> paths() {
+    return Stream.of(runs.getFirst().paths()).map(Pattern::compile).toList();
   }
 
   boolean isScript() {

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,11 +21,12 @@ import java.util.regex.Pattern;
 /** This machine's passes, in the cache directory. Concurrent runs append to the same file. */
 final class History {
   /** Check, counts, seconds or "-", time and commit. */
-  private static final Pattern LINE = Pattern.compile("(\\S+) (\\w+) ([0-9]{1,9}|-) (\\S+) \\S+");
+  private static final Pattern LINE = Pattern.compile("(\\S+) (\\w+) ([0-9]{1,9}|-) (\\S+) (\\S+)");
 
   private final Path file;
   private final Map<String, Long> durations = new HashMap<>();
   private final Map<String, String> passes = new HashMap<>();
+  private final Map<String, String> commits = new HashMap<>();
 
   History(Workspace workspace) throws IOException {
     String home = workspace.variable("HOME", System.getProperty("user.home"));
@@ -41,6 +43,7 @@ final class History {
       }
       if (!fields.group(2).equals(Counts.SHORT.toString())) {
         passes.put(fields.group(1), fields.group(4));
+        commits.put(fields.group(1), fields.group(5).replace("-dirty", ""));
       }
     }
   }
@@ -57,8 +60,13 @@ final class History {
     return durations.getOrDefault(key(check, counts), typicalSeconds(check));
   }
 
+  /** The commit at which the check last passed, with or without uncommitted changes. */
+  Optional<String> lastCommit(Definition check) {
+    return Optional.ofNullable(commits.get(check.shortName()));
+  }
+
   /** Among those without a pass, the shortest is first. */
-  Comparator<Definition> mostDueFirst() {
+  Comparator<Definition> oldestPassFirst() {
     return Comparator.comparing((Definition check) -> passes.getOrDefault(check.shortName(), ""))
         .thenComparingLong(check -> seconds(check, Counts.SMALL));
   }

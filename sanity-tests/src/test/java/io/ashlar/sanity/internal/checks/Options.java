@@ -29,7 +29,7 @@ record Options(
         --changed          what the changes since ASHLAR_BASE can break; by default since the upstream branch or main
         --all              every check at small counts
         --full [CHECK...]  every check; large counts for all of them, or only for those named
-        --due MINUTES      the checks that have gone longest without passing on this machine, as many as fit
+        --due MINUTES      as many checks as fit: first those whose code has changed since they last passed here
         --ci               what .ci/run runs: the fixed checks, and with ASHLAR_BASE some of --changed
       options:
         --no-guests        leave out the checks with emulated machines

@@ -6,9 +6,11 @@ import io.ashlar.sanity.internal.checks.Definition.Counts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Chooses the checks of a run, and their counts. */
 final class Selection {
@@ -20,6 +22,7 @@ final class Selection {
   private final History history;
   private final List<Definition> checks;
   private final Map<Definition, Counts> selected = new LinkedHashMap<>();
+  private final Map<Definition, String> due = new HashMap<>();
 
   Selection(Workspace workspace, Options options, History history, List<Definition> all) {
     this.workspace = workspace;
@@ -78,9 +81,38 @@ final class Selection {
     }
   }
 
-  private void addDue() {
+  /** Why {@code --due} prefers the check; empty if nothing that it covers has changed. */
+  String whyDue(Definition check) {
+    return due.getOrDefault(check, "");
+  }
+
+  private void findDue() throws IOException, InterruptedException {
+    Map<String, Optional<Changes>> since = new HashMap<>();
+    for (Definition check : checks) {
+      Optional<String> commit = history.lastCommit(check);
+      if (commit.isEmpty()) {
+        due.put(check, "no pass");
+        continue;
+      }
+      if (!since.containsKey(commit.get())) {
+        since.put(commit.get(), Changes.since(workspace, commit.get()));
+      }
+      Optional<Changes> changes = since.get(commit.get());
+      List<String> reasons =
+          changes.isPresent() ? changes.get().reasons(check) : List.of("unknown");
+      if (!reasons.isEmpty()) {
+        due.put(check, "changed since " + commit.get() + ": " + String.join(" ", reasons));
+      }
+    }
+  }
+
+  private void addDue() throws IOException, InterruptedException {
+    findDue();
+    Comparator<Definition> changedFirst = Comparator.comparing(check -> !due.containsKey(check));
     long seconds = 60L * options.minutes();
-    addFitting(checks.stream().sorted(history.mostDueFirst()).toList(), seconds);
+    addFitting(
+        checks.stream().sorted(changedFirst.thenComparing(history.oldestPassFirst())).toList(),
+        seconds);
     Options.require(!selected.isEmpty(), "no check fits in " + options.minutes() + " min");
     mention(
         "longer than " + options.minutes() + " min",

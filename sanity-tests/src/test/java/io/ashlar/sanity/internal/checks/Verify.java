@@ -51,8 +51,8 @@ final class Verify {
       throws IOException, InterruptedException {
     Workspace.Result privileges = workspace.query("deploy/dev/lib/privileges");
     History history = new History(workspace);
-    Map<Definition, Counts> checks =
-        new Selection(workspace, options, history, all).select(privileges.succeeded());
+    Selection selection = new Selection(workspace, options, history, all);
+    Map<Definition, Counts> checks = selection.select(privileges.succeeded());
     int selected = checks.size();
     long seconds =
         checks.keySet().stream()
@@ -63,7 +63,8 @@ final class Verify {
     if (options.list()) {
       checks.keySet().stream()
           .sorted(Comparator.comparing(check -> Scheduler.Stage.of(check, checks.get(check))))
-          .forEach(check -> workspace.out().println(check.name() + " " + checks.get(check)));
+          .map(check -> check.name() + " " + checks.get(check) + "  " + selection.whyDue(check))
+          .forEach(line -> workspace.out().println(line.strip()));
       workspace.err().println(estimate);
       return true;
     }

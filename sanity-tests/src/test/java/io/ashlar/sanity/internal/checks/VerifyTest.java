@@ -34,7 +34,8 @@ final class VerifyTest {
   @BeforeEach
   void createTree(@TempDir Path root) throws IOException {
     tree = new ScriptTree(root);
-    tree.copy(RUNNER + "/Check.java");
+    tree.copy(RUNNER + "/Check.java", RUNNER + "/ProductFeature.java");
+    tree.write(FeatureMap.FILE, "log STORE\nlog.*Cipher ENCRYPTION\ngc STORE\n");
     for (String script : List.of("prepare", "build", "lib/prefetch", "lib/privileges")) {
       tree.fake("deploy/dev/" + script, "true");
     }
@@ -42,7 +43,7 @@ final class VerifyTest {
     script("10-build", "tier = DEFAULT, needs = CLASSES", REPORT);
     script("60-demo", "tier = DEFAULT", REPORT);
     script("73-faults", "tier = SHORT", REPORT);
-    script("79-new", "covers = 'gc|log'", REPORT);
+    script("79-new", "covers = STORE", REPORT);
   }
 
   @Test
@@ -129,7 +130,10 @@ final class VerifyTest {
     commit();
     assertThat(ran("--changed")).isEmpty();
 
-    tree.write("node/src/main/java/log/Tail.java", "");
+    tree.write("node/src/main/java/io/ashlar/log/BlockCipher.java", "");
+    assertThat(ran("--changed")).as("a class of another feature").isEmpty();
+
+    tree.write("node/src/main/java/io/ashlar/log/Tail.java", "");
     tree.write(SOURCES + "a/Support.java", "");
     replace("60-demo", "echo ran edited");
     assertThat(ran("--changed")).containsExactly("edited", "new small", "ATest");
@@ -137,14 +141,14 @@ final class VerifyTest {
 
   @Test
   void ciAddsOnlyAffectedChecksThatFit() throws Exception {
-    script("30-planted", "tier = NIGHTLY, covers = 'gc'", REPORT);
-    script("57-space", "covers = '^node/'", REPORT);
+    script("30-planted", "tier = NIGHTLY, covers = STORE", REPORT);
+    script("57-space", "paths = '^node/'", REPORT);
     commit();
     assertThat(ran("--ci"))
         .containsExactly("build short", "demo short", "faults short")
         .isEqualTo(ran("ASHLAR_BASE=HEAD --ci"));
 
-    tree.write("node/src/main/java/gc/Collector.java", "");
+    tree.write("node/src/main/java/io/ashlar/gc/Collector.java", "");
     for (String base : List.of("HEAD", "0000000")) {
       assertThat(verify("ASHLAR_BASE=" + base + " --ci --list"))
           .contains("nightly run: 30-planted 79-new", "57-space small\n4 checks");
@@ -271,6 +275,31 @@ final class VerifyTest {
   }
 
   @Test
+  void duePrefersChecksWhoseFeatureHasChangedSinceTheirPass() throws Exception {
+    commit();
+    tree.write(
+        PASSES,
+        """
+        build small 60 2001-01-01T00:00:00Z main
+        demo small 60 2002-01-01T00:00:00Z main
+        faults small 60 2003-01-01T00:00:00Z main
+        new small 60 2004-01-01T00:00:00Z main-dirty
+        """);
+    assertThat(verify("--due 1 --list")).startsWith("10-build small\n1 checks");
+
+    tree.write("node/src/main/java/io/ashlar/gc/Collector.java", "");
+    assertThat(verify("--due 2 --list"))
+        .startsWith("10-build small\n79-new small  changed since main: STORE\n2 checks");
+  }
+
+  @Test
+  void aMalformedFeatureMapIsNamed() throws Exception {
+    commit();
+    tree.write(FeatureMap.FILE, "log STORAGE");
+    assertThat(verify("--changed")).contains("features.txt: 'log STORAGE'").endsWith("exit 1");
+  }
+
+  @Test
   void missingPrivilegesSkipChecksExceptInCi() throws Exception {
     script("60-demo-loopback", "tier = CI, needs = LOOPBACK", REPORT);
     tree.fake("deploy/dev/lib/privileges", "echo no FUSE; false");
@@ -331,6 +360,7 @@ final class VerifyTest {
     for (String constants : List.of("Tier", "Need", "Sharing")) {
       source.append("import static %s.Check.%s.*;".formatted(PACKAGE, constants));
     }
+    source.append("import static %s.ProductFeature.*;".formatted(PACKAGE));
     annotations.forEach(each -> source.append("\n@Check(" + each.replace('\'', '"') + ")"));
     tree.write(
         SOURCES + inPackage.replace('.', '/') + "/" + type + ".java",
