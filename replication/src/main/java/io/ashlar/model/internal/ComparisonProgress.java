@@ -26,7 +26,7 @@ public record ComparisonProgress(
   /**
    * One of the compared replicas.
    *
-   * @param missingBlocks where another replica has newer data, or data in place of a hole
+   * @param missingBlocks where another replica has, or may have, a newer write or discard
    * @param conflicting it has applied a write after one that it lacks, so it is not simply an
    *     earlier state of the volume
    */

@@ -44,13 +44,13 @@ final class DivergedReplicasTest {
     }
     useCli(TOP);
     Shell node1 = Shell.on(cluster, "node1", work);
-    Waits.await(() -> status().contains("differ in 2048 blocks"));
+    Waits.await(() -> status().contains("differ in 6144 blocks"));
     assertThat(status)
-        .contains("Keeping the replica on node1 discards", "--keep node1")
+        .contains("Keeping the replica on node1 can lose", "--keep node1")
         .doesNotContain("Data is safe");
-
     Matcher printed = REPAIR.matcher(status);
     assertThat(printed.find()).isTrue();
+    assertThat(printed.group()).endsWith("node2");
     assertThat(node1.run(printed.group() + " --yes")).contains("were repaired, and are identical");
 
     for (String node : List.of("node1", "node2")) {
@@ -62,7 +62,10 @@ final class DivergedReplicasTest {
     assertThat(read("node1", "copy")).isEqualTo(digestOf("new zeros"));
   }
 
-  /** node1 returns with an earlier copy of its disk while node2 reboots, and a pod starts. */
+  /**
+   * node1 returns with an earlier copy of its disk while node2 reboots, and a pod starts. The copy
+   * has missed twice as many discards as writes.
+   */
   private void diverge() throws Exception {
     Shell node1 = Shell.on(cluster, "node1", work);
     node1.run(
@@ -70,10 +73,15 @@ final class DivergedReplicasTest {
             .formatted(work));
     node1.run("ashlar volume create data --size 64M --file-system none replicas=1");
     write("old", 0);
+    write("old", 32);
+    write("old", 40);
     cluster.act("shutdown", "node1");
     cluster.act("image", "node1", "earlier");
     start("node1");
     write("new", 0);
+    node1.run(
+        "ashlar volume mount data device; blkdiscard --offset 32M device; ashlar volume unmount"
+            + " data");
     node1.run("ashlar snapshot create before --volume data");
     cluster.act("shutdown", "node1");
     cluster.act("shutdown", "node2");

@@ -44,7 +44,11 @@ final class DivergenceFindings {
   private Finding withChoices(VolumeRecord record) {
     ComparisonProgress difference = Comparison.of(record).difference().orElseThrow();
     List<Member> choices = new ArrayList<>(DivergenceRepair.choices(record));
-    choices.sort(Comparator.comparingLong(it -> missingBlocks(difference, it).orElse(0L)));
+    // On a tie, a hole is either a discard or a lost write, so the replica with the data loses
+    // less.
+    choices.sort(
+        Comparator.<Member>comparingLong(it -> missingBlocks(difference, it).orElse(0L))
+            .thenComparing(it -> side(difference, it).filter(Side::conflicting).isPresent()));
     List<String> sentences = new ArrayList<>();
     List<Action> actions = new ArrayList<>();
     for (Member member : choices) {
@@ -74,10 +78,11 @@ final class DivergenceFindings {
   }
 
   private static Optional<Long> missingBlocks(ComparisonProgress difference, Member member) {
-    return difference.sides().stream()
-        .filter(it -> it.replica() == member.replica())
-        .map(Side::missingBlocks)
-        .findFirst();
+    return side(difference, member).map(Side::missingBlocks);
+  }
+
+  private static Optional<Side> side(ComparisonProgress difference, Member member) {
+    return difference.sides().stream().filter(it -> it.replica() == member.replica()).findFirst();
   }
 
   private static String loss(ComparisonProgress difference, Member member) {
@@ -87,7 +92,7 @@ final class DivergenceFindings {
       return keeping + " accepts a copy that was made from the differing replicas.";
     }
     if (missing.get() > 0) {
-      return "%s discards what other replicas have newer in %s."
+      return "%s can lose the newer content that other replicas have in %s."
           .formatted(keeping, blocks(difference, missing.get()));
     }
     if (!difference.isFinished()) {

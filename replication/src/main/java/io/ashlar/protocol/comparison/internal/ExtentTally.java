@@ -1,6 +1,7 @@
 package io.ashlar.protocol.comparison.internal;
 
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
 import io.ashlar.model.internal.ComparisonProgress;
 import io.ashlar.model.internal.ComparisonProgress.Side;
 import io.ashlar.model.internal.ExtentLayers.Content;
@@ -15,7 +16,11 @@ final class ExtentTally {
   private final long[] missingMasks;
   private final boolean[] conflicting;
 
-  private ExtentTally(List<Sweep.Described> indexes) {
+  /** A write in flight may have raised the extent's version on only some replicas. */
+  private final boolean beingWritten;
+
+  private ExtentTally(List<Sweep.Described> indexes, boolean beingWritten) {
+    this.beingWritten = beingWritten;
     this.indexes = indexes;
     this.contents = indexes.stream().map(it -> it.layers().current()).toList();
     this.missingMasks = new long[indexes.size()];
@@ -34,7 +39,7 @@ final class ExtentTally {
       List<Sweep.Described> indexes,
       List<Snapshot> snapshots,
       long writtenMask) {
-    ExtentTally tally = new ExtentTally(indexes);
+    ExtentTally tally = new ExtentTally(indexes, writtenMask != 0);
     long inVolume = tally.compareView(~writtenMask);
     long inAnyView = inVolume;
     for (Snapshot snapshot : snapshots.reversed()) {
@@ -65,14 +70,35 @@ final class ExtentTally {
   private void compareBlock(int block) {
     for (int side = 0; side < contents.size(); side++) {
       Content own = contents.get(side);
-      for (Content other : contents) {
+      for (int peer = 0; peer < contents.size(); peer++) {
+        Content other = contents.get(peer);
         long version = other.version(block);
         if (version > own.version(block)
             || (version == own.version(block) && other.crc(block) != own.crc(block))) {
-          missingMasks[side] |= 1L << block;
           conflicting[side] |= version <= indexes.get(side).highest();
+          if (own.version(block) == Version.NONE) {
+            blameHole(side, peer, block, version);
+          } else {
+            missingMasks[side] |= 1L << block;
+          }
         }
       }
+    }
+  }
+
+  /**
+   * A discard leaves no version in its blocks, so only the extents' versions tell a missed write
+   * from a discard that the other replica has missed. If they are equal, it can be either.
+   */
+  private void blameHole(int withHole, int withData, int block, long dataVersion) {
+    long holeExtent = indexes.get(withHole).layers().version();
+    long dataExtent = beingWritten ? holeExtent : indexes.get(withData).layers().version();
+    boolean mayBeDiscard = holeExtent > dataVersion && holeExtent >= dataExtent;
+    if (mayBeDiscard) {
+      missingMasks[withData] |= 1L << block;
+    }
+    if (!mayBeDiscard || holeExtent == dataExtent) {
+      missingMasks[withHole] |= 1L << block;
     }
   }
 }

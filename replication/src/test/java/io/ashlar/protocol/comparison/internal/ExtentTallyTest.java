@@ -4,7 +4,9 @@ import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ComparisonProgress;
+import io.ashlar.model.internal.ComparisonProgress.Side;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.wire.internal.Sweep;
 import java.util.Arrays;
@@ -35,6 +37,43 @@ final class ExtentTallyTest {
   @Test
   void aWriteThatReachedOnlyOneReplicaSoFarIsNoDifference() {
     assertThat(tally(0b10).differs()).isFalse();
+  }
+
+  /** The first replica has data in block 0, and the second a hole. */
+  private static ComparisonProgress tallyOfHole(long extentWithData, long extentWithHole) {
+    ExtentLayers.Layer empty =
+        new ExtentLayers.Layer(0, 0, new long[EXTENT_BLOCKS], new int[EXTENT_BLOCKS]);
+    List<Sweep.Described> indexes =
+        List.of(
+            new Sweep.Described(
+                1,
+                extentWithData,
+                0,
+                new ExtentLayers(extentWithData, index(OLD).layers().layers())),
+            new Sweep.Described(
+                1, extentWithHole, 0, new ExtentLayers(extentWithHole, List.of(empty))));
+    return ExtentTally.of(List.of(1L, 2L), indexes, List.of(), 0).at(ChangedExtents.END);
+  }
+
+  @Test
+  void aMissedDiscardCountsAgainstTheReplicaThatKeptTheData() {
+    ComparisonProgress tally = tallyOfHole(OLD, NEW);
+    assertThat(tally.sides()).extracting(Side::missingBlocks).containsExactly(1L, 0L);
+    assertThat(tally.certainReplica()).as("no automatic repair").isEmpty();
+  }
+
+  @Test
+  void aMissedWriteCountsAgainstTheReplicaWithTheHole() {
+    assertThat(tallyOfHole(OLD, Version.NONE).sides())
+        .extracting(Side::missingBlocks)
+        .containsExactly(0L, 1L);
+  }
+
+  @Test
+  void aLaterWriteToBothLeavesItOpenWhichOneMissedAChange() {
+    assertThat(tallyOfHole(NEW, NEW).sides())
+        .extracting(Side::missingBlocks)
+        .containsExactly(1L, 1L);
   }
 
   @Test
