@@ -2,6 +2,8 @@ package io.ashlar.model;
 
 import io.ashlar.model.internal.AdoptionRules;
 import io.ashlar.model.internal.Durability;
+import io.ashlar.model.internal.Internal;
+import io.ashlar.model.internal.ReplicaVersions;
 import io.ashlar.model.internal.ResumeToken;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +23,7 @@ import java.util.function.BinaryOperator;
  * <p>Whoever changed the in-sync set had the new view promised by all of its members before anybody
  * relied on it, and each new set has a member in common with the one before. So once every member
  * of the latest set known has answered, and none of them has promised a later one, there is none.
+ * {@link ReplicaEvidence} then drops the members that went back in time.
  */
 public final class MembershipRecovery {
   /**
@@ -33,6 +36,7 @@ public final class MembershipRecovery {
    * What one node says of its copy; sizes in bytes.
    *
    * @param whole not in the middle of a resync
+   * @param versions empty up to 0.5.0
    */
   public record Copy(
       NodeId node,
@@ -44,7 +48,34 @@ public final class MembershipRecovery {
       boolean whole,
       View view,
       List<Snapshot> snapshots,
-      String pool) {
+      String pool,
+      Optional<ReplicaVersions> versions) {
+    /** From a node that reports no versions. */
+    public Copy(
+        NodeId node,
+        long replica,
+        long incarnation,
+        int promisedEpoch,
+        long sizeBytes,
+        long mappedBytes,
+        boolean whole,
+        View view,
+        List<Snapshot> snapshots,
+        String pool) {
+      this(
+          node,
+          replica,
+          incarnation,
+          promisedEpoch,
+          sizeBytes,
+          mappedBytes,
+          whole,
+          view,
+          snapshots,
+          pool,
+          Optional.empty());
+    }
+
     /** From a node that does not name the pool. */
     public Copy(
         NodeId node,
@@ -100,11 +131,12 @@ public final class MembershipRecovery {
 
   /**
    * One copy of each replica. After an adoption, the former node may return with an older one. Of
-   * two with the same promise, the recorded one counts.
+   * two that have come equally far, the recorded one counts.
    */
   private static List<Copy> newest(Membership recorded, List<Copy> copies) {
     Comparator<Copy> age =
         Comparator.comparingInt(Copy::promisedEpoch)
+            .thenComparingLong(ReplicaEvidence::reached)
             .thenComparing(
                 it ->
                     recorded.member(it.replica()).map(Member::node).equals(Optional.of(it.node())));
@@ -158,7 +190,11 @@ public final class MembershipRecovery {
     }
     Membership free = free(recorded, heard.copies());
     boolean current = stands || (recorded.epoch() >= promised && recorded.inSync().equals(inSync));
-    Membership next = current ? free : viewed(free, latest.orElseThrow(), heard.copies());
+    Membership listed = current ? free : viewed(free, latest.orElseThrow(), heard.copies());
+    Membership next =
+        new ReplicaEvidence(of(heard.copies(), List.copyOf(inSync)))
+            .applyTo(
+                listed, recorded.epoch() >= promised ? Optional.of(recorded) : Optional.empty());
     return new Outcome.Known(withPendingRollback(next, recorded, heard.copies()), !current);
   }
 
@@ -179,6 +215,12 @@ public final class MembershipRecovery {
     return untouched && next.snapshot(recorded.rollback()).isPresent()
         ? next.withRollback(recorded.rollback()).withRollbackUnstarted(recorded.canCancelRollback())
         : next.withRollback(0);
+  }
+
+  /** Whether a copy that the record lists as in sync lacks what the record shows (I40). */
+  @Internal
+  public static boolean wentBack(Copy copy, Membership record) {
+    return ReplicaEvidence.contradicts(record, copy);
   }
 
   /** A member has promised to follow somebody else. */
@@ -205,7 +247,9 @@ public final class MembershipRecovery {
             List.of(chosen.replica()),
             recorded.lineage(),
             chosen.view().generation());
-    Membership next = viewed(free(located(recorded, others), copies), only, others);
+    Membership next =
+        viewed(free(located(recorded, others), copies), only, others)
+            .withSnapshots(ReplicaEvidence.snapshotsOf(chosen));
     if (recorded.durability().isPresent()) {
       next = next.withDurable(Durability.restartedAt(next.epoch()));
     }
@@ -218,8 +262,7 @@ public final class MembershipRecovery {
     return recorded
         .withCoordinator(Optional.empty())
         .withMembers(recorded.members().stream().map(ResumeToken::revoked).toList())
-        .withEpoch(Math.max(recorded.epoch(), promised) + JUMP)
-        .withSnapshots(commonSnapshots(of(copies, List.copyOf(recorded.inSync()))));
+        .withEpoch(Math.max(recorded.epoch(), promised) + JUMP);
   }
 
   private static List<Copy> of(List<Copy> copies, List<Long> replicas) {
@@ -236,7 +279,7 @@ public final class MembershipRecovery {
             Math.max(recorded.generation(), view.generation()) + JUMP,
             Version.NONE,
             members(recorded, inSync),
-            commonSnapshots(inSync),
+            List.of(),
             0)
         .withDurable(recorded.durable().withOnlyDiverged());
   }
@@ -274,14 +317,5 @@ public final class MembershipRecovery {
       }
     }
     return members;
-  }
-
-  private static List<Snapshot> commonSnapshots(List<Copy> copies) {
-    return copies.isEmpty()
-        ? List.of()
-        : copies.getFirst().snapshots().stream()
-            .filter(each -> copies.stream().allMatch(copy -> copy.snapshots().contains(each)))
-            .sorted(Comparator.comparingInt(Snapshot::number))
-            .toList();
   }
 }

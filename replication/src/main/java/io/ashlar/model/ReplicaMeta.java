@@ -1,5 +1,6 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.ResyncMarks;
 import java.util.Optional;
 
@@ -17,6 +18,8 @@ import java.util.Optional;
  * @param durableVersion everything up to here survives a power loss of this host; may lag
  * @param spread which disk of the node has which part of it; the store's own business
  * @param source of what it does not have itself yet; none from the moment it has
+ * @param flushedVersion a coordinator has seen every in-sync member sync up to here; may lag, and
+ *     is none below feature level 7
  */
 public record ReplicaMeta(
     VolumeId volume,
@@ -31,7 +34,40 @@ public record ReplicaMeta(
     long watermark,
     long durableVersion,
     Spread spread,
-    Optional<CloneSource> source) {
+    Optional<CloneSource> source,
+    @Internal long flushedVersion) {
+
+  /** Of a replica that has had no flush notice. */
+  public ReplicaMeta(
+      VolumeId volume,
+      long replica,
+      long incarnation,
+      long sizeBytes,
+      Promise promise,
+      Optional<Incomplete> incomplete,
+      boolean unclean,
+      boolean closed,
+      String runningOn,
+      long watermark,
+      long durableVersion,
+      Spread spread,
+      Optional<CloneSource> source) {
+    this(
+        volume,
+        replica,
+        incarnation,
+        sizeBytes,
+        promise,
+        incomplete,
+        unclean,
+        closed,
+        runningOn,
+        watermark,
+        durableVersion,
+        spread,
+        source,
+        Version.NONE);
+  }
 
   /**
    * A durable refusal of every epoch below; {@code holder} is whom a lease was given to, if anyone.
@@ -82,7 +118,8 @@ public record ReplicaMeta(
         watermark,
         durableVersion,
         spread,
-        source);
+        source,
+        flushedVersion);
   }
 
   public ReplicaMeta withIncomplete(Optional<Incomplete> next) {
@@ -99,7 +136,8 @@ public record ReplicaMeta(
         watermark,
         durableVersion,
         spread,
-        source);
+        source,
+        flushedVersion);
   }
 
   public ReplicaMeta withUnclean(boolean next) {
@@ -116,7 +154,8 @@ public record ReplicaMeta(
         watermark,
         durableVersion,
         spread,
-        source);
+        source,
+        flushedVersion);
   }
 
   /** Marks the replica as accepting writes in this host boot. */
@@ -134,7 +173,8 @@ public record ReplicaMeta(
         watermark,
         durableVersion,
         spread,
-        source);
+        source,
+        flushedVersion);
   }
 
   /** Marks the replica as closed: everything applied is durable. */
@@ -152,7 +192,8 @@ public record ReplicaMeta(
         nextWatermark,
         nextDurable,
         spread,
-        source);
+        source,
+        flushedVersion);
   }
 
   /**
@@ -182,7 +223,28 @@ public record ReplicaMeta(
         nextWatermark,
         nextDurable,
         spread,
-        source);
+        source,
+        flushedVersion);
+  }
+
+  /** Only grows. */
+  @Internal
+  public ReplicaMeta withFlushedVersion(long next) {
+    return new ReplicaMeta(
+        volume,
+        replica,
+        incarnation,
+        sizeBytes,
+        promise,
+        incomplete,
+        unclean,
+        closed,
+        runningOn,
+        watermark,
+        durableVersion,
+        spread,
+        source,
+        Math.max(flushedVersion, next));
   }
 
   public ReplicaMeta withSizeBytes(long next) {
@@ -199,7 +261,8 @@ public record ReplicaMeta(
         watermark,
         durableVersion,
         spread,
-        source);
+        source,
+        flushedVersion);
   }
 
   public ReplicaMeta withSpread(Spread next) {
@@ -216,7 +279,8 @@ public record ReplicaMeta(
         watermark,
         durableVersion,
         next,
-        source);
+        source,
+        flushedVersion);
   }
 
   public ReplicaMeta withSource(Optional<CloneSource> next) {
@@ -233,6 +297,7 @@ public record ReplicaMeta(
         watermark,
         durableVersion,
         spread,
-        next);
+        next,
+        flushedVersion);
   }
 }

@@ -8,11 +8,13 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.ComparisonProgress;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachRules;
+import io.ashlar.model.internal.ReplicaVersions;
 import io.ashlar.protocol.comparison.internal.ReplicaComparison;
 import io.ashlar.protocol.internal.Demand;
 import io.ashlar.protocol.internal.LinkTiming;
@@ -465,6 +467,7 @@ public final class CoordinatorMachine {
       context.fence().clearSuspicion();
     }
     members.connect(context.now());
+    announceFlushed();
     if (!status.hasServed()) {
       takeover.examine();
     }
@@ -493,6 +496,15 @@ public final class CoordinatorMachine {
     if (!status.isEnded()) {
       pump();
     }
+  }
+
+  private void announceFlushed() {
+    long flushed =
+        status.hasServed()
+            ? Math.max(flushes.flushed(), ReplicaVersions.NOTHING_FLUSHED)
+            : Version.NONE;
+    members.announceFlushed(
+        record.current(), flushed, state() == CoordinatorState.CLOSING, context.now());
   }
 
   /** The successor needs the flushed version to tell a power loss from a restored image. */

@@ -23,6 +23,7 @@ import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Release;
 import io.ashlar.wire.Message.Renew;
 import io.ashlar.wire.Message.Seal;
+import io.ashlar.wire.internal.FlushNotice;
 import io.ashlar.wire.internal.Probe;
 import io.ashlar.wire.internal.Sweep;
 import java.util.Optional;
@@ -124,6 +125,12 @@ public final class ReplicaMachine {
     return blockIo.watermark();
   }
 
+  /** The highest version that this replica was told to be synced at all in-sync members. */
+  @Internal
+  public long flushedVersion() {
+    return blockIo.flushedVersion();
+  }
+
   /** Runs the periodic sync when it is due. */
   public void tick(long now) {
     blockIo.syncIfStale(now);
@@ -211,6 +218,7 @@ public final class ReplicaMachine {
     switch (message) {
       case Seal seal -> epochs.seal(seal, now, session::send);
       case Probe probe -> session.done(probe.request(), Message.Outcome.OK, status.stalledNanos());
+      case FlushNotice notice -> noticed(session, notice);
       case Sweep.Request request -> {
         if (epochs.admit(session, request, request.epoch())) {
           dispatch(session, request);
@@ -231,6 +239,15 @@ public final class ReplicaMachine {
         sessions.closed(session);
       }
     }
+  }
+
+  private void noticed(ReplicaSession session, FlushNotice notice) {
+    if (notice.epoch() == status.promise()) {
+      blockIo.noteFlushed(notice.version());
+    }
+    // A promise that follows is stored behind it, so no write finds the old size.
+    metaWriter.resize(notice.sizeBytes(), _ -> {});
+    session.done(notice.request(), Message.Outcome.OK, blockIo.flushedVersion());
   }
 
   private void dispatch(ReplicaSession session, Sweep.Request request) {

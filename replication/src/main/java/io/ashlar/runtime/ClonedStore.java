@@ -14,6 +14,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ExtentVersions;
@@ -507,6 +508,12 @@ final class ClonedStore implements ReplicaStore {
   public void noteProgress(long watermark, long durableVersion) {
     this.watermark = Math.max(this.watermark, watermark);
     own.noteProgress(watermark, durableVersion);
+  }
+
+  @Internal
+  @Override
+  public void noteFlushed(long version) {
+    own.noteFlushed(version);
   }
 
   @Override

@@ -111,6 +111,14 @@ public final class LogReplica implements ReplicaStore {
     }
   }
 
+  @Internal
+  @Override
+  public void noteFlushed(long version) {
+    if (content.noteFlushed(version)) {
+      io.progressNoted(state);
+    }
+  }
+
   @Override
   public boolean reserve(int blocks) {
     if (state.isDeleted() || !owner.reserve(blocks)) {

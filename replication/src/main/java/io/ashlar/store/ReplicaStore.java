@@ -85,6 +85,10 @@ public interface ReplicaStore {
    */
   void noteProgress(long watermark, long durableVersion);
 
+  /** Like {@link #noteProgress}, for {@link ReplicaMeta#flushedVersion}. */
+  @Internal
+  default void noteFlushed(long version) {}
+
   /**
    * Reserves space, so that an accepted write of this many blocks cannot fail for lack of it.
    * Returns false if only the space for trims, metadata and garbage collection is left.

@@ -51,7 +51,8 @@ public enum Command {
   LOCATE(45),
   LOCATED(46),
   COMPARE(47),
-  COMPARED(48);
+  COMPARED(48),
+  FLUSH_NOTICE(49);
 
   private static final Command[] BY_CODE = new Command[values().length + 1];
 

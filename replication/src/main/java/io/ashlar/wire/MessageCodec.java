@@ -35,6 +35,7 @@ import io.ashlar.wire.Message.Welcome;
 import io.ashlar.wire.Message.Write;
 import io.ashlar.wire.Message.WriteMode;
 import io.ashlar.wire.Message.WriteRange;
+import io.ashlar.wire.internal.FlushNotice;
 import io.ashlar.wire.internal.Forwarded;
 import io.ashlar.wire.internal.Probe;
 import io.ashlar.wire.internal.Sweep;
@@ -104,6 +105,7 @@ public final class MessageCodec {
     return switch (message) {
       case Ordered order -> order.epoch();
       case Sweep.Request sweep -> sweep.epoch();
+      case FlushNotice notice -> notice.epoch();
       case Seal seal -> seal.epoch();
       case Sealed sealed -> sealed.epoch();
       case Pending pending -> pending.epoch();
@@ -176,6 +178,10 @@ public final class MessageCodec {
       }
       case Ordered m -> writeOrder(m, to);
       case Probe _ -> Command.PROBE;
+      case FlushNotice m -> {
+        to.i64(m.version()).i64(m.sizeBytes());
+        yield Command.FLUSH_NOTICE;
+      }
       case Sweep m -> SweepCodec.write(m, to);
       case Forwarded m -> ForwardedCodec.write(m, to);
       default -> throw new IllegalArgumentException("no command for " + message.getClass());
@@ -332,6 +338,7 @@ public final class MessageCodec {
       case FORWARD_OPEN -> ForwardedCodec.open(request, in);
       case FORWARD_SERVING -> new Forwarded.Serving(request, in.i64(), in.i64());
       case PROBE -> new Probe(request);
+      case FLUSH_NOTICE -> new FlushNotice(request, epoch, in.i64(), in.i64());
       case SWEEP_BEGIN,
           SWEEP_ADVANCE,
           SWEEP_ADVANCED,

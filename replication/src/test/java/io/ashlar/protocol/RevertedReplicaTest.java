@@ -16,6 +16,7 @@ import io.ashlar.wire.internal.Sweep;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas that went back in time (I40), and those that have more than the served one (I41). */
 final class RevertedReplicaTest {
@@ -105,6 +106,44 @@ final class RevertedReplicaTest {
     second.answerKeptBack();
     cluster.passUntil(it -> it.machine().state() == CoordinatorState.SERVING);
     assertThat(cluster.membership().inSync()).containsExactly(2L);
+  }
+
+  @Test
+  void aWatermarkThatStartsAnEpochStandsForTheLastWrite() {
+    cluster.change(it -> it.withEpoch(6));
+    second.promise = 5;
+    second.watermark = Version.of(5, 0);
+    cluster.open();
+    requireServiceByTheSecond();
+  }
+
+  @Test
+  void aPeersFlushRevealsAnImageAlthoughThatPeerLostPower() {
+    second.clean = false;
+    second.flushed = NEW;
+    first.keepBack(Seal.class);
+    cluster.open();
+    cluster.pass(500);
+    first.keepBack(_ -> false);
+    first.answerKeptBack();
+    requireServiceByTheSecond();
+  }
+
+  @Test
+  void replicasLearnOfAFlushWithinAHeartbeatAndBeforeAClose() {
+    first.highest = NEW;
+    cluster.open();
+    assertThat(cluster.write(0)).isCompleted();
+    cluster.pass(1_100);
+    assertThat(second.flushed).isEqualTo(NEW);
+    assertThat(cluster.flush()).isCompleted();
+    cluster.pass(1_100);
+    assertThat(second.flushed).isEqualTo(second.highest).isGreaterThan(NEW);
+
+    assertThat(cluster.write(0)).isCompleted();
+    cluster.close();
+    cluster.pass(200);
+    assertThat(second.flushed).isEqualTo(second.highest);
   }
 
   @Test
@@ -199,8 +238,21 @@ final class RevertedReplicaTest {
   }
 
   @Test
-  void aReturningReplicaWithSyncedWritesThatTheServedOneNeverHadIsKept() {
+  void syncedWritesThatWereNeverFlushedDoNotKeepAReturningReplicaOut() {
     second.durable = NEW;
+    second.flushed = OLD;
+    second.keepBack(Sweep.Begin.class);
+    serveWithoutTheSecond();
+    assertThat(cluster.membership().durable().departures()).isEmpty();
+    assertThat(second.heard(Sweep.Begin.class)).isNotEmpty();
+  }
+
+  /** In the second case it has had no flush notice, so every synced write counts. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aReturningReplicaWithFlushedWritesThatTheServedOneNeverHadIsKept(boolean told) {
+    second.durable = NEW;
+    second.flushed = told ? NEW : Version.NONE;
     serveWithoutTheSecond();
     assertThat(cluster.membership().durable().isDiverged(2)).isTrue();
     assertThat(member(2).state()).isEqualTo(ReplicaState.OUTDATED);

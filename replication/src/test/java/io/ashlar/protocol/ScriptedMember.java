@@ -25,6 +25,7 @@ import io.ashlar.wire.Message.Seal;
 import io.ashlar.wire.Message.Sealed;
 import io.ashlar.wire.Message.Welcome;
 import io.ashlar.wire.Message.Write;
+import io.ashlar.wire.internal.FlushNotice;
 import io.ashlar.wire.internal.Sweep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ final class ScriptedMember {
   long highest;
   long watermark;
   long durable;
+  long flushed;
   long grantedBlocks = 1_000;
   long syncCoverage = SyncCoverage.EARLIER_WRITES;
 
@@ -178,6 +180,10 @@ final class ScriptedMember {
         yield done(request);
       }
       case Message.Sync _ -> new Done(request, Outcome.OK, grantedBlocks, syncCoverage);
+      case FlushNotice notice -> {
+        flushed = Math.max(flushed, notice.version());
+        yield new Done(request, Outcome.OK, grantedBlocks, flushed);
+      }
       case Read read -> new Data(request, read(read));
       case BeginAttempt begin -> new Begun(request, Version.NONE, 0, new long[0]);
       case Sweep.Begin begin -> new Done(request, Outcome.REFUSED, 0, 0);

@@ -2,8 +2,14 @@ package io.ashlar.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.env.Link;
+import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.View;
+import io.ashlar.protocol.ReplicaMachine;
+import io.ashlar.protocol.ReplicaSession;
+import io.ashlar.wire.Message;
+import io.ashlar.wire.internal.FlushNotice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +71,36 @@ final class ReplicaSizeTest {
     node.replicas().resize(SimCluster.VOLUME, 2 * SIZE_BYTES, told);
     cluster.events().runUntil(cluster.events().now() + SimCluster.SECOND);
     assertThat(sizes).containsExactly(2 * SIZE_BYTES, 2 * SIZE_BYTES);
+  }
+
+  @Test
+  void aReplicaThatMissedAnExpansionGrowsWhenACoordinatorConnects() {
+    SimCluster cluster = new SimCluster(1, false);
+    SimNode node = cluster.nodes().getFirst();
+    node.start();
+    node.replicas().create(meta(SIZE_BYTES), error -> assertThat(error).isEmpty());
+    cluster.events().runUntil(cluster.events().now() + SimCluster.SECOND);
+    ReplicaMachine replica = node.replicas().replica(SimCluster.VOLUME).orElseThrow();
+    Link<Message> link =
+        new Link<>() {
+          @Override
+          public void send(Message message) {}
+
+          @Override
+          public void close() {}
+        };
+    CoordinatorRef from = new CoordinatorRef(node.id(), 1, 1);
+    ReplicaSession session =
+        replica
+            .accept(
+                link,
+                new Message.Hello(1, SimCluster.CLUSTER_ID, SimCluster.VOLUME, 1, 1, from, 1, 0))
+            .orElseThrow();
+
+    replica.received(session, new FlushNotice(2, 2, 0, 2 * SIZE_BYTES), 0);
+    cluster.events().runUntil(cluster.events().now() + SimCluster.SECOND);
+
+    assertThat(replica.meta().sizeBytes()).isEqualTo(2 * SIZE_BYTES);
   }
 
   private static ReplicaMeta meta(long sizeBytes) {

@@ -200,7 +200,7 @@ public final class SimCluster {
       if (seed % 4 == 3 && options.copies() > 1) {
         new SimLostCache(this, rng.fork("lost cache")).happen(operator);
       } else {
-        new SimRestoredMachines(this, operator, rng.fork("restored machines")).happen();
+        new SimRestoredMachines(this, operator, snapshots, rng.fork("restored machines")).happen();
       }
     } else {
       disasters();
@@ -236,7 +236,7 @@ public final class SimCluster {
       ending.switchedOffInOrder(rng.fork("switched off"));
     } else {
       // Only one: the history would count writes that the first loses as flushed by the second.
-      if (!new SimMissingReplica(this, operator, rng.fork("missing replica")).happens()) {
+      if (!new SimMissingReplica(this, rng.fork("missing replica")).happens()) {
         ending.powerLossInUse(rng.fork("power loss in use"));
       }
       ending.promoteWhoWasLeftBehind(rng.fork("promotion"), snapshots);

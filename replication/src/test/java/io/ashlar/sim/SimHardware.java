@@ -4,6 +4,7 @@ import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
 import io.ashlar.wire.Message;
+import io.ashlar.wire.internal.FlushNotice;
 import io.ashlar.wire.internal.Probe;
 import io.ashlar.wire.internal.Sweep;
 import java.util.HashMap;
@@ -76,6 +77,9 @@ final class SimHardware {
     }
     if (!Feature.REPLICA_COMPARISON.enabledAt(featureLevel) && message instanceof Sweep.Compare) {
       throw new SimFailure("0.5.0 cannot decode " + message);
+    }
+    if (!Feature.FLUSH_NOTICES.enabledAt(featureLevel) && message instanceof FlushNotice) {
+      throw new SimFailure("0.6.0 cannot decode " + message);
     }
   }
 }

@@ -97,6 +97,9 @@ public final class SimMain {
         passed(seed, cluster, Workload.of(seed).isScripted() ? Liveness.run(seed) : cluster.run());
       } catch (SimFailure e) {
         failed(number, cluster, e);
+      } catch (RuntimeException
+          | Error e) { // it would end only this thread, and the run would pass
+        failed(number, cluster, new SimFailure("seed " + seed + ": " + e, e));
       }
     }
   }

@@ -7,9 +7,10 @@ import java.util.List;
 
 /**
  * All nodes but one lose power under load, and that one stays away. An operator ends the wait for
- * it. Every flushed write must survive, and the missing replica must give up its newer writes.
+ * it. Every flushed write must survive, and the missing replica must give up its newer writes
+ * without an operator.
  */
-record SimMissingReplica(SimCluster cluster, SimOperator operator, SimRng rng) {
+record SimMissingReplica(SimCluster cluster, SimRng rng) {
   boolean happens() {
     if (cluster.options().copies() == 1 || cluster.options().tight() || !rng.oneIn(2)) {
       return false;
@@ -47,15 +48,7 @@ record SimMissingReplica(SimCluster cluster, SimOperator operator, SimRng rng) {
       cluster.await("served without the missing replica", () -> cluster.serving().isPresent());
     }
     away.start();
-    // It may have synced writes that the others have lost, which it keeps until it is told.
-    cluster.checks().expectDivergence(true);
-    cluster.await(
-        "healed after the missing replica returned",
-        () -> {
-          operator.discardDiverged();
-          return cluster.allWell();
-        });
-    cluster.checks().expectDivergence(false);
+    cluster.await("healed after the missing replica returned", cluster::allWell);
     cluster.checks().membersAreEqual("after a power loss with a missing replica");
     cluster.checks().flushedIsThere();
     return true;

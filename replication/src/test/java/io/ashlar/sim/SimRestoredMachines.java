@@ -30,12 +30,15 @@ import java.util.Optional;
 final class SimRestoredMachines {
   private final SimCluster cluster;
   private final SimOperator operator;
+  private final SimSnapshots snapshots;
   private final SimRng rng;
   private final Map<SimNode, MachineImage> images = new LinkedHashMap<>();
   private final Map<SimNode, MachineImage> originals = new LinkedHashMap<>();
   private final List<SimNode> away = new ArrayList<>();
 
-  SimRestoredMachines(SimCluster cluster, SimOperator operator, SimRng rng) {
+  SimRestoredMachines(
+      SimCluster cluster, SimOperator operator, SimSnapshots snapshots, SimRng rng) {
+    this.snapshots = snapshots;
     this.cluster = cluster;
     this.operator = operator;
     this.rng = rng;
@@ -48,14 +51,17 @@ final class SimRestoredMachines {
     if (!cluster.allWell()) {
       return;
     }
-    boolean storeToo = !away.isEmpty() && rng.oneIn(3);
+    boolean storeToo = !away.isEmpty() && rng.nextInt(3) > 0;
     stopAll();
+    Membership latest = record();
     images.forEach(this::restore);
-    if (storeToo) {
+    if (!storeToo) {
+      stayClosed();
+    } else if (rng.oneIn(3)) {
       cluster.records().restored(backup);
       serveOldData();
     } else {
-      stayClosed();
+      serveBesideCurrentReplicas(backup, latest);
     }
     cluster.await("healed after machines were restored", cluster::allWell);
     cluster.await("without writes in flight", () -> cluster.outstanding() == 0);
@@ -113,6 +119,12 @@ final class SimRestoredMachines {
     cluster.await("flushed", () -> cluster.records().known().durable().flushed() > imaged);
     cluster.load(false);
     pass(12 * SECOND);
+    if (!cluster.options().tight()
+        && !cluster.options().cloned()
+        && cluster.allWell()
+        && rng.oneIn(2)) {
+      snapshots.takeOneMore();
+    }
     if (rng.oneIn(3)) { // the newest epoch has no write
       detach();
       operator.attachAgain();
@@ -261,6 +273,37 @@ final class SimRestoredMachines {
                             it -> it.withState(ReplicaState.OUTDATED).withLastInSync(common)),
                         replica));
     operator.attachAgain(chosen);
+  }
+
+  /** The store is old too, but the current replicas respond, so nothing may be lost. */
+  private void serveBesideCurrentReplicas(Membership backup, Membership latest) {
+    boolean noticed = rng.nextInt(3) > 0;
+    cluster.records().restored(backup);
+    cluster.records().out(noticed);
+    startAllBut(List.of());
+    if (noticed) {
+      new SimRestoredStore(cluster, operator, rng).recover(backup);
+      cluster.records().out(false);
+    } else {
+      // The replicas' promises would give the restore away; here only the takeover can tell.
+      var _ =
+          cluster
+              .records()
+              .change(
+                  it ->
+                      MembershipRules.aboveEpoch(it, latest.epoch())
+                          .withSnapshots(latest.snapshots()));
+    }
+    var _ = cluster.records().change(MembershipRules::fenced);
+    cluster.summary().restoredStores++;
+    operator.attachAgain(anyRestored());
+    cluster.await("served beside a restored machine", () -> cluster.serving().isPresent());
+    cluster.checks().flushedIsThere();
+    if (!record().snapshots().containsAll(latest.snapshots())) {
+      throw new SimFailure("I40: snapshots are gone, of " + latest + ": " + cluster.describe());
+    }
+    cluster.await("healed beside a restored machine", cluster::allWell);
+    snapshots.check();
   }
 
   /** No reachable machine knows of the later writes, until another replica returns. */

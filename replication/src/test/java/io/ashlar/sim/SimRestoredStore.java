@@ -7,9 +7,11 @@ import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.MembershipRecovery.Heard;
 import io.ashlar.model.MembershipRecovery.Outcome;
 import io.ashlar.model.MembershipRecovery.Outcome.Known;
+import io.ashlar.model.internal.ReplicaVersions;
 import io.ashlar.protocol.ReplicaMachine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The record goes back to what it was when all was well, after copies have come and gone under
@@ -93,7 +95,8 @@ final class SimRestoredStore {
     down.forEach(SimNode::start);
   }
 
-  private void recover(Membership backup) {
+  /** As a controller does it that has noticed the restore. */
+  void recover(Membership backup) {
     while (true) {
       cluster.events().runUntil(cluster.events().now() + SimCluster.SECOND);
       Outcome outcome = MembershipRecovery.recover(backup, heard());
@@ -138,6 +141,14 @@ final class SimRestoredStore {
         0,
         machine.whole(),
         machine.meta().promise().view(),
-        node.engine().replica(SimCluster.VOLUME).orElseThrow().snapshots());
+        node.engine().replica(SimCluster.VOLUME).orElseThrow().snapshots(),
+        "",
+        Optional.of(
+            new ReplicaVersions(
+                node.replicas().store(SimCluster.VOLUME).orElseThrow().highestVersion(),
+                machine.watermark(),
+                machine.durableVersion(),
+                machine.flushedVersion(),
+                machine.clean())));
   }
 }

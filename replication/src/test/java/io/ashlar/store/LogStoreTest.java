@@ -163,9 +163,12 @@ final class LogStoreTest {
     assertThat(replica.meta()).isEqualTo(next);
     replica.noteProgress(77, 66);
     replica.noteProgress(70, 60);
+    replica.noteFlushed(55);
+    replica.noteFlushed(50);
     fixture.write(replica, 0, 80);
     fixture.reopen();
-    assertThat(fixture.replica("a").meta()).isEqualTo(next.withProgress(77, 66));
+    assertThat(fixture.replica("a").meta())
+        .isEqualTo(next.withProgress(77, 66).withFlushedVersion(55));
   }
 
   @Test

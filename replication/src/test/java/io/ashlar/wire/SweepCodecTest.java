@@ -13,6 +13,7 @@ import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.model.internal.ResyncMarks;
 import io.ashlar.store.format.MetaCodec;
+import io.ashlar.wire.internal.FlushNotice;
 import io.ashlar.wire.internal.Sweep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -81,6 +82,7 @@ final class SweepCodecTest {
             number(),
             bounds[8],
             new TreeMap<>(Map.of(bounds[0], random.nextLong(), bounds[3], random.nextLong()))),
+        new FlushNotice(number(), 2, number(), number()),
         new Sweep.Locate(number(), 2, number(), random.nextLong()),
         new Sweep.Located(
             number(),
@@ -148,7 +150,10 @@ final class SweepCodecTest {
       int end = 1 + random.nextInt(reached.length);
       Arrays.fill(reached, 0, end, version);
       marks = marks.with(new ResyncMarks.Mark(end, version));
-      ReplicaMeta meta = blank.withIncomplete(Optional.of(new ReplicaMeta.Incomplete(7, 0, marks)));
+      ReplicaMeta meta =
+          blank
+              .withIncomplete(Optional.of(new ReplicaMeta.Incomplete(7, 0, marks)))
+              .withFlushedVersion(random.nextBoolean() ? 0 : number());
       int extent = random.nextInt(reached.length);
 
       assertThat(MetaCodec.decode(MetaCodec.encode(meta))).isEqualTo(meta);

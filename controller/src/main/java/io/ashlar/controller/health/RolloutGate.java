@@ -96,6 +96,9 @@ public final class RolloutGate {
                 .filter(it -> it.node().equals(target) && !it.leaving())
                 .findFirst()
                 .orElseThrow();
+        if (record.membership().durable().isDiverged(member.incarnation())) {
+          continue; // it is kept as it is until an operator chooses
+        }
         Wait wait = waits.getOrDefault(member.replica(), new Wait());
         pending.put(member.replica(), wait);
         if (isProgressing(record, member, wait)) {

@@ -29,6 +29,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.ReplicaVersions;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -90,14 +91,20 @@ final class ControlMapping {
             ImmutableLongArray.copyOf(info.getReclaimableBytesList())),
         DiskClass.orDefault(info.getPool()).intern(),
         info.getNeedsSource(),
-        info.hasHighestVersion()
-            ? Optional.of(
-                new ObservedReplica.Versions(
-                    info.getHighestVersion(),
-                    info.getWatermark(),
-                    info.getDurableVersion(),
-                    info.getClean()))
-            : Optional.empty());
+        versions(info));
+  }
+
+  private static Optional<ReplicaVersions> versions(ReplicaInfo info) {
+    if (!info.hasHighestVersion()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new ReplicaVersions(
+            info.getHighestVersion(),
+            info.getWatermark(),
+            info.getDurableVersion(),
+            info.getFlushedVersion(),
+            info.getClean()));
   }
 
   static Copy copy(NodeId node, ReplicaInfo info) {
@@ -111,7 +118,8 @@ final class ControlMapping {
         !info.getIncomplete(),
         MembershipMapping.view(info.getView()),
         MembershipMapping.snapshots(info.getSnapshotsList()),
-        info.getPool());
+        info.getPool(),
+        versions(info));
   }
 
   /** The view of a record; {@code address} gives a node's replication address, "" if unknown. */

@@ -9,6 +9,7 @@ import io.ashlar.model.MembershipRecovery.Heard;
 import io.ashlar.model.MembershipRecovery.Outcome;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.ReplicaVersions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +73,7 @@ record RecoveryRules(Set<NodeId> responding, Set<NodeId> lost, Set<String> selec
             .filter(copy -> copy.whole() && hasBeenInSync(saved, copy))
             .max(
                 Comparator.<Copy>comparingInt(copy -> lastInSyncEpoch(saved, copy))
+                    .thenComparingLong(RecoveryRules::reached)
                     .thenComparing(copy -> saved.inSync().contains(copy.replica()))
                     .thenComparingLong(
                         copy ->
@@ -86,11 +88,22 @@ record RecoveryRules(Set<NodeId> responding, Set<NodeId> lost, Set<String> selec
     }
     return new Verdict(
         State.AT_RISK,
-        "Uses the replica on %s, which was %s when last recorded. Writes that reached only the lost nodes are lost."
-            .formatted(
-                best.get().node(),
-                saved.inSync().contains(best.get().replica()) ? "in sync" : "OUT OF SYNC"),
+        "Uses the replica on %s, which %s. Writes that reached only the lost nodes are lost."
+            .formatted(best.get().node(), describe(saved, best.get())),
         Optional.of(MembershipRecovery.chosen(saved, best.get(), evidence.copies())));
+  }
+
+  private static String describe(Membership saved, Copy copy) {
+    if (!saved.inSync().contains(copy.replica())) {
+      return "was OUT OF SYNC when last recorded";
+    }
+    return MembershipRecovery.wentBack(copy, saved)
+        ? "is OLDER than its last recorded writes"
+        : "was in sync when last recorded";
+  }
+
+  private static long reached(Copy copy) {
+    return copy.versions().map(ReplicaVersions::reached).orElse(Version.NONE);
   }
 
   /** A replica whose first resync has not begun reports itself complete, but is empty. */
@@ -103,6 +116,9 @@ record RecoveryRules(Set<NodeId> responding, Set<NodeId> lost, Set<String> selec
   }
 
   private static int lastInSyncEpoch(Membership saved, Copy copy) {
+    if (saved.inSync().contains(copy.replica()) && MembershipRecovery.wentBack(copy, saved)) {
+      return Version.epoch(reached(copy));
+    }
     int recorded =
         saved
             .member(copy.replica())

@@ -46,6 +46,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.ReplicaVersions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,7 +108,7 @@ final class CopyBench implements AutoCloseable {
   /** Addresses by node. */
   final Map<NodeId, List<Long>> corrupt = new HashMap<>();
 
-  final Map<NodeId, ObservedReplica.Versions> versions = new HashMap<>();
+  final Map<NodeId, ReplicaVersions> versions = new HashMap<>();
   long mappedBytes;
   long instance = 1;
   final FakeOrchestrator kube = new FakeOrchestrator();

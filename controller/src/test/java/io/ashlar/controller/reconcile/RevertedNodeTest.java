@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.controller.internal.attachment.AttachRequest;
-import io.ashlar.controller.internal.health.ObservedReplica.Versions;
 import io.ashlar.controller.internal.health.VolumeHealth;
 import io.ashlar.controller.internal.observe.FlushRecorder;
 import io.ashlar.controller.internal.observe.LossRecorder;
@@ -20,6 +19,7 @@ import io.ashlar.model.FailureMode;
 import io.ashlar.model.Membership;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.ReplicaVersions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,8 +56,8 @@ final class RevertedNodeTest implements Attention {
                 ClaimSource.NONE,
                 null),
             Duration.ZERO);
-    bench.versions.put(node(1), new Versions(OLD, OLD, OLD, false));
-    bench.versions.put(node(2), new Versions(NEW, NEW, NEW, true));
+    bench.versions.put(node(1), new ReplicaVersions(OLD, OLD, OLD, OLD, false));
+    bench.versions.put(node(2), new ReplicaVersions(NEW, NEW, NEW, NEW, true));
   }
 
   @AfterEach
@@ -146,7 +146,7 @@ final class RevertedNodeTest implements Attention {
     reportFlush(1);
     run(1, 2, 3);
     run(1, 2, 3);
-    bench.versions.put(node(1), new Versions(NEW, OLD, OLD, false));
+    bench.versions.put(node(1), new ReplicaVersions(NEW, OLD, OLD, OLD, false));
     run(1, 2, 3);
     assertThat(bench.volume().value().loss()).isEmpty();
   }
@@ -217,7 +217,7 @@ final class RevertedNodeTest implements Attention {
 
   @Test
   void aReplacedReplicaWithNothingNewerIsDeleted() throws Exception {
-    bench.versions.put(node(2), new Versions(NEW, OLD, OLD, true));
+    bench.versions.put(node(2), new ReplicaVersions(NEW, OLD, OLD, OLD, true));
     replaceTheCurrentReplica();
     assertThat(bench.deleted).containsExactly(2L);
   }

@@ -111,7 +111,13 @@ final class IdentityScenario {
     /** The acknowledged writes of the volumes that the operator can still save. */
     private final Map<Truth, Long> savable = new HashMap<>();
 
-    /** The volumes whose reversion nothing can witness; guarantees.md excepts them. */
+    /** Taken after the images, by volume. */
+    private final Map<Truth, String> snapshots = new HashMap<>();
+
+    /**
+     * The volumes that went back together with the store, while no current replica responds;
+     * guarantees.md excepts them.
+     */
     private final List<Truth> unwitnessed = new ArrayList<>();
 
     private Directory ownDirectory;
@@ -151,7 +157,7 @@ final class IdentityScenario {
       world.claims.forEach(it -> it.wantsPod = world.random.nextInt(3) > 0);
       timeline.note("pods_stopped", "");
       timeline.run(Duration.ofSeconds(10));
-
+      world.claims.stream().filter(_ -> world.random.nextBoolean()).forEach(this::takeSnapshot);
       victim.powerOff(world.random.nextBoolean());
       ownDirectory = victim.directory();
       ownDisks = victim.disks();
@@ -170,6 +176,15 @@ final class IdentityScenario {
         requireExplained(olderDisks);
       }
       repair();
+    }
+
+    /** Of a stopped pod's volume, this is an epoch without a write. */
+    private void takeSnapshot(ModelClaim claim) {
+      String snapshot = "of-" + claim.name;
+      timeline.note("user_takes_snapshot", claim.name);
+      run.site.call(() -> run.site.client().snapshot(claim.volume.id, snapshot));
+      timeline.run(Duration.ofSeconds(5));
+      snapshots.put(claim.volume, snapshot);
     }
 
     /** It has joined with its own pool, which stays empty if it is cordoned. */
@@ -225,6 +240,7 @@ final class IdentityScenario {
       if (pool == Pool.OLDER && store != Store.CURRENT) {
         ownDisks.replicas().forEach(it -> unwitnessed.add(it.volume));
         olderDisks.replicas().forEach(it -> unwitnessed.add(it.volume));
+        unwitnessed.removeIf(it -> it.good().anyMatch(good -> good.node.up));
         unwitnessed.forEach(it -> it.wanted = false);
       }
       victim.set(disks);
@@ -374,7 +390,9 @@ final class IdentityScenario {
           savable.put(volume, volume.writes);
         }
       }
+      snapshots.keySet().removeIf(it -> !savable.containsKey(it) || !isHeldElsewhere(it));
       operator.repair(started, victim, store != Store.CURRENT);
+      snapshots.forEach(this::requireSnapshot);
       unwitnessed.forEach(this::acceptAsItIs);
       savable.forEach(
           (volume, writes) ->
@@ -384,6 +402,20 @@ final class IdentityScenario {
                   volume,
                   writes));
       world.count(savable.size() == world.claims.size() ? "all_data_saved" : "some_data_lost");
+    }
+
+    private boolean isHeldElsewhere(Truth volume) {
+      return volume.good().anyMatch(it -> it.node != victim.node && it.node != started.node);
+    }
+
+    private void requireSnapshot(Truth volume, String snapshot) {
+      List<String> names = RetentionChecks.taken(run.site.record(volume.id));
+      Violation.require(
+          names.contains(snapshot),
+          "snapshot %s is gone, although a current replica held it: %s",
+          snapshot,
+          names);
+      world.count("snapshots_survived");
     }
 
     /** Once it is in use, its in-sync replicas must agree. */

@@ -265,6 +265,7 @@ final class ModelAdoption {
     copy.resyncing = replica.resyncing;
     copy.shardMissing = replica.shardMissing;
     copy.reached = replica.reached;
+    copy.watermark = replica.watermark;
     copy.snapshots.putAll(replica.snapshots);
     return copy;
   }

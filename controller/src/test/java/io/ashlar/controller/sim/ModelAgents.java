@@ -154,7 +154,8 @@ class ModelAgents implements NodeAgents {
                   it.isWhole(),
                   it.promise,
                   List.copyOf(it.snapshots.keySet()),
-                  it.pool.diskClass));
+                  it.pool.diskClass,
+                  it.versions()));
     }
     Map<VolumeId, Membership> coordinators = new TreeMap<>();
     node.coordinators.forEach(

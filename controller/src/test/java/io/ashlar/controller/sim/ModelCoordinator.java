@@ -344,6 +344,7 @@ final class ModelCoordinator {
       }
     }
     settled = Math.max(settled, Version.of(membership.epoch(), 0));
+    inSyncReplicas().forEach(it -> it.watermark = Math.max(it.watermark, settled));
   }
 
   /** Read repair; a block that no replica has intact stays corrupt. */

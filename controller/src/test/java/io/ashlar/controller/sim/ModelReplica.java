@@ -7,8 +7,10 @@ import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.model.Member;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
+import io.ashlar.model.internal.ReplicaVersions;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,6 +30,9 @@ final class ModelReplica {
 
   /** The version of its last write; only a {@link ModelMachine} reports it. */
   long reached;
+
+  /** The version that its coordinator has last told it to be settled. */
+  long watermark;
 
   long storedBytes;
   boolean resyncing;
@@ -97,7 +102,12 @@ final class ModelReplica {
         SnapshotSpace.UNKNOWN,
         pool.diskClass,
         needsSource,
-        node.machine.map(_ -> new ObservedReplica.Versions(reached, reached, reached, true)));
+        versions());
+  }
+
+  Optional<ReplicaVersions> versions() {
+    long settled = Math.max(reached, watermark);
+    return node.machine.map(_ -> new ReplicaVersions(reached, settled, settled, reached, true));
   }
 
   @Override

@@ -298,11 +298,11 @@ final class RandomScenario {
   private void recover() {
     site.workloads.recovering = true;
     health.forgetLosses();
-    world.claims.forEach(retention::forget);
+    world.claims.forEach(retention::suspend);
     timeline.runUntil(
         Duration.ofMinutes(5),
         () -> {
-          world.claims.forEach(retention::forget);
+          world.claims.forEach(retention::suspend);
           return false;
         });
     timeline.note("recoveries", "");
@@ -323,6 +323,9 @@ final class RandomScenario {
       checks.check(world.controllers.any());
     }
     world.records().stream().filter(VolumeRecord::visible).forEach(retention::checkBounded);
+    world.records().stream()
+        .filter(world.controllers.any().cluster()::isSure)
+        .forEach(retention::checkRecovered);
   }
 
   /** Nothing moves unless an expired snapshot or volume has freed space. */

@@ -3,6 +3,7 @@ package io.ashlar.controller.sim;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.internal.RecoveredSnapshots;
 import io.ashlar.model.VolumeId;
 import java.util.Collections;
 import java.util.Comparator;
@@ -11,6 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Retention expires the oldest snapshots of its own schedule, and nothing else. */
@@ -24,15 +28,40 @@ final class RetentionChecks {
   /** By volume: the scheduled snapshots that were there after the last round, oldest first. */
   private final Map<VolumeId, List<String>> scheduled = new HashMap<>();
 
+  /** The users' snapshots from before a restore of the store. */
+  private final Map<ModelClaim, Set<String>> suspended = new HashMap<>();
+
   RetentionChecks(World world, int keep) {
     this.world = world;
     this.keep = keep;
   }
 
-  /** A promotion or a restored store may drop snapshots. */
+  /** A promotion drops the snapshots that its replica lacks. */
   void forget(ModelClaim claim) {
+    suspend(claim);
+    suspended.remove(claim);
+  }
+
+  /** A restored record lacks the newer snapshots until it is verified. */
+  void suspend(ModelClaim claim) {
+    suspended.computeIfAbsent(claim, _ -> new TreeSet<>()).addAll(claim.snapshots);
     claim.snapshots.clear();
     scheduled.remove(claim.volume.id);
+  }
+
+  /** Call once the records are verified. A full catalog costs a snapshot only its name. */
+  void checkRecovered(VolumeRecord record) {
+    Optional<ModelClaim> claim = world.claimOf(record.id());
+    if (claim.isEmpty() || !claim.get().volume.wanted || !suspended.containsKey(claim.get())) {
+      return;
+    }
+    Set<String> missing = suspended.remove(claim.get());
+    taken(record).forEach(missing::remove);
+    Violation.require(
+        missing.size() <= RecoveredSnapshots.of(record).size(),
+        "a restore of the store has cost %s its snapshots %s",
+        claim.get().name,
+        missing);
   }
 
   static List<String> taken(VolumeRecord record) {
@@ -58,6 +87,7 @@ final class RetentionChecks {
 
   void check() {
     scheduled.keySet().removeIf(world.trash::contains);
+    suspended.keySet().removeIf(it -> world.trash.contains(it.volume.id));
     for (ModelClaim claim : world.claims) {
       if (claim.volume != null && claim.volume.wanted && !world.trash.contains(claim.volume.id)) {
         world.record(claim.name).ifPresent(record -> check(claim, taken(record)));

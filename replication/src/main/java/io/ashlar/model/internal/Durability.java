@@ -28,7 +28,7 @@ public record Durability(
 
   /**
    * @param ceiling no write above this version was acknowledged while the replica was in sync
-   * @param diverged it has synced such a write, and is kept until an operator chooses
+   * @param diverged such a write was flushed on it, and is kept until an operator chooses
    */
   public record Departure(
       @StoredAs(value = "incarnation", identity = true) long incarnation,
@@ -36,14 +36,19 @@ public record Durability(
       @StoredAs("diverged") boolean diverged) {
 
     /**
-     * The highest version counts only below the durable one, since it may be an unacknowledged
-     * write. The durable one counts only if it is a write, and not just the start of an epoch.
+     * Whether the replica proves that the others went back in time. Only an acknowledged flush
+     * does, since a power loss may have cost them any later write. A replica that has had no flush
+     * notice cannot tell, so everything that it has synced counts.
      */
-    public boolean isExceededBy(long highest, long durableVersion) {
-      if (highest < durableVersion) {
-        return highest > ceiling;
+    public boolean isExceededBy(ReplicaVersions replica) {
+      if (replica.flushed() == ReplicaVersions.NOTHING_FLUSHED) {
+        return false;
       }
-      return Version.sequence(durableVersion) > 0 && durableVersion > ceiling;
+      long proven = replica.flushed() == Version.NONE ? replica.durable() : replica.flushed();
+      if (replica.highest() < proven) {
+        return replica.highest() > ceiling;
+      }
+      return Version.sequence(proven) > 0 && proven > ceiling;
     }
   }
 

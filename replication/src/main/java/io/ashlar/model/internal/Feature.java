@@ -145,7 +145,10 @@ public enum Feature {
   LOST_WRITE_DETECTION(6),
 
   /** A node's statistics say how busy its data loops are. */
-  LOOP_TIMES(6);
+  LOOP_TIMES(6),
+
+  /** Coordinators tell replicas which flushes were acknowledged, and replicas store that. */
+  FLUSH_NOTICES(7);
 
   private final int level;
 

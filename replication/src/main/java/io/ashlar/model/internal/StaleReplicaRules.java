@@ -30,6 +30,18 @@ public final class StaleReplicaRules {
     return reached < record.durable().flushed() || (clean && lacksWrite(record.settled(), reached));
   }
 
+  /**
+   * Whether an in-sync replica lacks what another one knows that all of them had. This needs no
+   * record, which may have gone back in time too.
+   */
+  public static boolean isBehind(ReplicaVersions own, int promised, ReplicaVersions peer) {
+    // A watermark that only starts an epoch stands for the last write before it.
+    long settledWrite = Math.min(peer.highest(), peer.watermark());
+    return lacksPromise(peer.watermark(), promised)
+        || (peer.flushed() > ReplicaVersions.NOTHING_FLUSHED && own.reached() < peer.flushed())
+        || (own.clean() && lacksWrite(settledWrite, own.reached()));
+  }
+
   /** Whether a replica that is out of sync has less than when it left the in-sync set. */
   public static boolean isOlderThanItsDeparture(Member member, int promised, long reached) {
     return lacksPromise(member.lastInSync(), promised) || lacksWrite(member.lastInSync(), reached);

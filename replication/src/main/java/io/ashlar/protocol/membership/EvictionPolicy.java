@@ -161,7 +161,7 @@ public final class EvictionPolicy {
   }
 
   /**
-   * Whether its watermark may yet show that the remaining members went back in time. It would then
+   * Whether its versions may yet show that the remaining members went back in time. It would then
    * be the one to keep, although it lost power.
    */
   private boolean mayRefute(MemberLink member, long rest) {
@@ -169,13 +169,13 @@ public final class EvictionPolicy {
     if (context.status().hasServed()
         || !member.isWelcomed()
         || unresponsiveSince(member) >= 0
-        || health.isSealed()
         || health.reverted()
         || !health.complete()) {
       return false;
     }
-    return context.members().of(rest).stream()
-        .allMatch(other -> other.health().held() < health.highest());
+    List<MemberLink> others = context.members().of(rest);
+    boolean compared = health.isSealed() && others.stream().allMatch(it -> it.health().isSealed());
+    return !compared && others.stream().allMatch(it -> it.health().held() < health.highest());
   }
 
   /**

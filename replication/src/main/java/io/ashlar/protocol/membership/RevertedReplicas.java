@@ -2,6 +2,7 @@ package io.ashlar.protocol.membership;
 
 import io.ashlar.model.Membership;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.ReplicaVersions;
 import io.ashlar.model.internal.StaleReplicaRules;
 import io.ashlar.protocol.peer.MemberHealth;
 import io.ashlar.protocol.peer.MemberLink;
@@ -9,9 +10,9 @@ import io.ashlar.protocol.state.CoordinatorContext;
 import java.util.List;
 
 /**
- * Compares the in-sync members with the record during a takeover, and withdraws the trust in those
- * that went back in time (I40). The verdict is reached again on each connection, because the node
- * may return with the right disk. Loop thread only.
+ * Compares the in-sync members with the record and with each other during a takeover, and withdraws
+ * the trust in those that went back in time (I40). The verdict is reached again on each connection,
+ * because the node may return with the right disk. Loop thread only.
  */
 final class RevertedReplicas {
   private final CoordinatorContext context;
@@ -31,16 +32,36 @@ final class RevertedReplicas {
     for (MemberLink member : inSync) {
       if (member.isWelcomed()) {
         member.health().mustHold(watermark);
-        examine(member, record);
+        judge(member, record, contradicts(record, member) || isBehindAny(member, inSync, record));
       }
     }
   }
 
-  private void examine(MemberLink member, Membership record) {
+  private static boolean contradicts(Membership record, MemberLink member) {
+    return StaleReplicaRules.lacksPromise(record.settled(), member.promise())
+        || StaleReplicaRules.lacksWrites(
+            record, member.health().reached(), member.health().clean());
+  }
+
+  /** An image proves nothing, since it may be of a history that was discarded. */
+  private static boolean isBehindAny(MemberLink member, List<MemberLink> peers, Membership record) {
+    if (!member.health().isSealed()) {
+      return false;
+    }
+    ReplicaVersions own = member.health().versions();
+    for (MemberLink peer : peers) {
+      if (peer != member
+          && peer.health().isSealed()
+          && !contradicts(record, peer)
+          && StaleReplicaRules.isBehind(own, member.promise(), peer.health().versions())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void judge(MemberLink member, Membership record, boolean reverted) {
     MemberHealth health = member.health();
-    boolean reverted =
-        StaleReplicaRules.lacksPromise(record.settled(), member.promise())
-            || StaleReplicaRules.lacksWrites(record, health.reached(), health.clean());
     if (reverted && !health.reverted()) {
       context
           .status()

@@ -3,6 +3,7 @@ package io.ashlar.protocol.peer;
 import io.ashlar.model.Member;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.Internal;
+import io.ashlar.model.internal.ReplicaVersions;
 import io.ashlar.protocol.internal.UnverifiedTail;
 import io.ashlar.wire.Message.Sealed;
 import io.ashlar.wire.Message.Welcome;
@@ -31,6 +32,11 @@ public final class MemberHealth {
   /** As of its last promise on this connection; none before. */
   private long watermark;
 
+  private long durable;
+
+  /** As of its last response to a flush notice on this connection; none before. */
+  private long flushed;
+
   /** A watermark that it did not hold. It may return with another disk that does. */
   private long demanded;
 
@@ -52,6 +58,8 @@ public final class MemberHealth {
     highest = welcome.highest();
     tailUnverified = welcome.attempt() == UnverifiedTail.ATTEMPT;
     watermark = Version.NONE;
+    durable = Version.NONE;
+    flushed = Version.NONE;
     sealed = false;
     authoritative = false;
     lostWrites |= highest < applied;
@@ -62,7 +70,18 @@ public final class MemberHealth {
     sealed = true;
     authoritative = false;
     watermark = promise.watermark();
+    durable = promise.durableVersion();
     reported(promise.clean(), promise.whole(), promise.attempt());
+  }
+
+  void reportedFlushed(long version) {
+    flushed = version;
+  }
+
+  /** Complete only once it {@linkplain #isSealed is sealed}. */
+  @Internal
+  public ReplicaVersions versions() {
+    return new ReplicaVersions(highest, watermark, durable, flushed, clean);
   }
 
   private void reported(boolean isClean, boolean isComplete, long pendingAttempt) {

@@ -29,6 +29,7 @@ public final class MemberLink {
   private final DiskProgress disks = new DiskProgress();
   private final SpaceCredit credit = new SpaceCredit(lease);
   private final SlowReplicaDetector latency = new SlowReplicaDetector();
+  final FlushNotices flushNotices = new FlushNotices();
   private Member member;
 
   private Link<Message> link;

@@ -8,8 +8,11 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.Feature;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.Timing;
 import io.ashlar.wire.Message;
@@ -240,6 +243,32 @@ public final class Members {
   public void closeAll() {
     for (MemberLink member : all()) {
       member.close();
+    }
+  }
+
+  /**
+   * Tells the in-sync members what was flushed, once in each heartbeat interval, and asks every
+   * member on a new connection. Call before anything else is sent.
+   *
+   * @param flushed none until serving starts
+   * @param urgent the members are about to be released
+   */
+  @Internal
+  public void announceFlushed(VolumeView record, long flushed, boolean urgent, long now) {
+    if (!allSupport(Feature.FLUSH_NOTICES.level())) {
+      return;
+    }
+    for (MemberLink member : all()) {
+      if (member.isWelcomed()) {
+        boolean applies = member.member().inSync() && member.usable(record.membership().epoch());
+        member.flushNotices.sendIfDue(
+            member,
+            requestIds,
+            record,
+            applies ? flushed : Version.NONE,
+            urgent ? 0 : timing.renew(),
+            now);
+      }
     }
   }
 

@@ -40,6 +40,7 @@ public final class BlockIo {
 
   private long watermark;
   private long durableVersion;
+  private long flushedVersion;
   private long highestReceived;
 
   /** Applies in flight in the store. */
@@ -64,6 +65,7 @@ public final class BlockIo {
     this.timing = timing;
     this.watermark = store.meta().watermark();
     this.durableVersion = store.meta().durableVersion();
+    this.flushedVersion = store.meta().flushedVersion();
   }
 
   @Internal
@@ -91,6 +93,21 @@ public final class BlockIo {
     if (version > durableVersion) {
       durableVersion = version;
       store.noteProgress(watermark, durableVersion);
+    }
+  }
+
+  @Internal
+  public long flushedVersion() {
+    return flushedVersion;
+  }
+
+  /** The next sync makes it durable, at the latest the periodic one. */
+  @Internal
+  public void noteFlushed(long version) {
+    if (version > flushedVersion) {
+      flushedVersion = version;
+      unconfirmed = true;
+      store.noteFlushed(version);
     }
   }
 

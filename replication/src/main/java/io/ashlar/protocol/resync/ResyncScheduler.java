@@ -5,6 +5,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.Durability.Departure;
+import io.ashlar.model.internal.ReplicaVersions;
 import io.ashlar.model.internal.StaleReplicaRules;
 import io.ashlar.protocol.CoordinatorCounters;
 import io.ashlar.protocol.Timing;
@@ -183,8 +184,8 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
   }
 
   /**
-   * Lets the resync begin, unless the target has synced writes that the in-sync members never had
-   * (I41). Only its promise tells how far it has synced.
+   * Lets the resync begin, unless the target has flushed writes that the in-sync members lack
+   * (I41). Its versions are complete only with its promise.
    */
   private void examine(ResyncSession current, SealRound round) {
     MemberLink target = current.target();
@@ -202,13 +203,14 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
     if (!round.hasPromised(target) || record.busy() || record.uncertain()) {
       return;
     }
-    long durable = round.promiseOf(target).durableVersion();
-    if (departure.get().isExceededBy(target.health().highest(), durable)) {
+    ReplicaVersions versions = target.health().versions();
+    if (departure.get().isExceededBy(versions)) {
       status.log(
           String.format(
-              "event=member_diverged node=%s durable=%s ceiling=%s",
+              "event=member_diverged node=%s flushed=%s durable=%s ceiling=%s",
               target.member().node(),
-              Version.text(durable),
+              Version.text(versions.flushed()),
+              Version.text(versions.durable()),
               Version.text(departure.get().ceiling())));
       record.compareAndSet(
           now.withDurable(now.durable().withDiverged(incarnation))

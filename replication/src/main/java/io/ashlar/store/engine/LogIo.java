@@ -94,8 +94,9 @@ public final class LogIo implements ReplicaIo {
     ReplicaContent content = replica.content();
     ReplicaMeta full =
         next.withProgress(
-            Math.max(next.watermark(), content.watermark()),
-            Math.max(next.durableVersion(), content.durableVersion()));
+                Math.max(next.watermark(), content.watermark()),
+                Math.max(next.durableVersion(), content.durableVersion()))
+            .withFlushedVersion(content.flushedVersion());
     Append.Done durable =
         failure -> {
           if (!failure) {

@@ -26,7 +26,8 @@ import java.nio.ByteBuffer;
  *   6    2 storedBytes  DATA: 4096 if raw, else less; BAD with bit 0: as before if less, else 0;
  *                       META, NODE: its length; else 0
  *   8    8 first        bits 0-39: block, first block or first extent; NODE: which one of its level;
- *                       CHECKPOINT: which piece; bits 40-62: in the map of which snapshot; see Address
+ *                       CHECKPOINT: which piece; bits 40-62: in the map of which snapshot; see Address;
+ *                       PROGRESS: flushed version
  *  16    8 version      of the block or range; PROGRESS: watermark; BATCH: lsn; CHECKPOINT: length; SNAPSHOT: the
  *                       highest one in it
  *  24    4 crc32c       of the stored bytes; 0 without them
@@ -135,7 +136,14 @@ public record LogEntry(
   }
 
   public static LogEntry progress(int replica, long watermark, long durableVersion) {
-    return new LogEntry(EntryKind.PROGRESS, replica, false, 0, durableVersion, watermark, 0, 0);
+    return progress(replica, watermark, durableVersion, 0);
+  }
+
+  @Internal
+  public static LogEntry progress(
+      int replica, long watermark, long durableVersion, long flushedVersion) {
+    return new LogEntry(
+        EntryKind.PROGRESS, replica, false, flushedVersion, durableVersion, watermark, 0, 0);
   }
 
   /** The progress of the log itself: the foreground batch before this segment has this LSN. */

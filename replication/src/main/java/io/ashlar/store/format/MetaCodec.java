@@ -6,6 +6,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Spread;
+import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.CloneLink;
@@ -24,11 +25,12 @@ import java.util.Optional;
  *
  * <pre>
  * volume text | replica 8 | incarnation 8 | sizeBytes 8 | watermark 8 | durableVersion 8
- * | flags 1 (1 unclean, 2 closed, 4 cloned, 8 resync marks, 16 linked, 32 flattening) | runningOn text
+ * | flags 1 (1 unclean, 2 closed, 4 cloned, 8 resync marks, 16 linked, 32 flattening, 64 flushed) | runningOn text
  * | promise: epoch 4 | view: epoch 4, lineage 8, generation 8, count 2, replica ids 8 each
  * | holder optional: node text, stateDirId 8, instance 8
  * | incomplete optional: attempt 8, base 8, and with marks: count 1, end 8 and version 8 each | spread: sequence 8, shardShift 1, disks 1, disk ids 8 each, shards 2, each 1 (see Spread)
  * | source, if cloned: volume text, snapshot's number 4, version 8
+ * | flushedVersion 8, if flagged
  * </pre>
  */
 public final class MetaCodec {
@@ -38,6 +40,7 @@ public final class MetaCodec {
   private static final int MARKS = 8;
   private static final int LINKED = 16;
   private static final int FLATTENING = 32;
+  private static final int FLUSHED = 64;
 
   private MetaCodec() {}
 
@@ -54,12 +57,16 @@ public final class MetaCodec {
     meta.incomplete().ifPresent(part -> putIncomplete(out, part));
     putSpread(out, meta.spread());
     meta.source().ifPresent(source -> putSource(out, source));
+    if (meta.flushedVersion() != Version.NONE) {
+      out.putLong(meta.flushedVersion());
+    }
     return out.flip();
   }
 
   private static byte flags(ReplicaMeta meta) {
     int flags = meta.unclean() ? UNCLEAN : 0;
     flags |= meta.closed() ? CLOSED : 0;
+    flags |= meta.flushedVersion() != Version.NONE ? FLUSHED : 0;
     flags |= meta.source().map(MetaCodec::sourceFlags).orElse(0);
     flags |=
         meta.incomplete().filter(it -> !it.progress().marks().isEmpty()).isPresent() ? MARKS : 0;
@@ -119,7 +126,8 @@ public final class MetaCodec {
         watermark,
         durableVersion,
         spread(in),
-        (flags & CLONED) == 0 ? Optional.empty() : Optional.of(source(in, flags)));
+        (flags & CLONED) == 0 ? Optional.empty() : Optional.of(source(in, flags)),
+        (flags & FLUSHED) == 0 ? Version.NONE : in.getLong());
   }
 
   private static void putSource(ByteBuffer out, CloneSource source) {

@@ -163,8 +163,9 @@ final class PoolRecovery {
       ReplicaMeta its = part.getValue().meta();
       meta =
           meta.withProgress(
-              Math.max(meta.watermark(), its.watermark()),
-              Math.max(meta.durableVersion(), its.durableVersion()));
+                  Math.max(meta.watermark(), its.watermark()),
+                  Math.max(meta.durableVersion(), its.durableVersion()))
+              .withFlushedVersion(its.flushedVersion());
       long disk = part.getKey().id();
       known |= stayed.disks().contains(disk) && its.spread().sequence() == newest;
       broken |= !stayed.trusts(disk) && meta.spread().countOn(disk) > 0 && !its.closed();

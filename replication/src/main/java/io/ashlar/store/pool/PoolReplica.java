@@ -419,6 +419,12 @@ public final class PoolReplica implements ReplicaStore {
     parts.all().forEach(part -> part.noteProgress(watermark, durableVersion));
   }
 
+  @Internal
+  @Override
+  public void noteFlushed(long version) {
+    parts.all().forEach(part -> part.noteFlushed(version));
+  }
+
   @Override
   public boolean reserve(int blocks) {
     return reservation.reserve(blocks);

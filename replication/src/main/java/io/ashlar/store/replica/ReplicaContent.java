@@ -10,6 +10,7 @@ import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.CloneLink;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.SnapshotStep;
@@ -31,6 +32,7 @@ public final class ReplicaContent {
   private ReplicaMeta writtenMeta;
   private long watermark;
   private long durableVersion;
+  private long flushedVersion;
   private boolean progressNoted;
 
   public ReplicaContent(int number, MapCache cache) {
@@ -105,6 +107,11 @@ public final class ReplicaContent {
 
   public long durableVersion() {
     return durableVersion;
+  }
+
+  @Internal
+  public long flushedVersion() {
+    return flushedVersion;
   }
 
   /** Applies an entry. Must be called in log order. */
@@ -195,6 +202,7 @@ public final class ReplicaContent {
   public void applyMeta(ReplicaMeta meta) {
     watermark = Math.max(watermark, meta.watermark());
     durableVersion = Math.max(durableVersion, meta.durableVersion());
+    flushedVersion = Math.max(flushedVersion, meta.flushedVersion());
     writtenMeta = meta;
     if (CloneLink.isIn(meta)) {
       snapshots.setKeepsTombstones(true);
@@ -213,11 +221,12 @@ public final class ReplicaContent {
   private void applyProgress(LogEntry entry) {
     watermark = Math.max(watermark, entry.version());
     durableVersion = Math.max(durableVersion, entry.count());
+    flushedVersion = Math.max(flushedVersion, entry.first());
   }
 
   /** The written metadata with the latest progress, as a checkpoint stores it. */
   public ReplicaMeta currentMeta() {
-    return writtenMeta.withProgress(watermark, durableVersion);
+    return writtenMeta.withProgress(watermark, durableVersion).withFlushedVersion(flushedVersion);
   }
 
   /** Returns true if a progress entry now needs to be queued. */
@@ -225,6 +234,18 @@ public final class ReplicaContent {
     boolean grows = nextWatermark > watermark || nextDurableVersion > durableVersion;
     watermark = Math.max(watermark, nextWatermark);
     durableVersion = Math.max(durableVersion, nextDurableVersion);
+    return needsEntry(grows);
+  }
+
+  /** Like {@link #noteProgress}. */
+  @Internal
+  public boolean noteFlushed(long version) {
+    boolean grows = version > flushedVersion;
+    flushedVersion = Math.max(flushedVersion, version);
+    return needsEntry(grows);
+  }
+
+  private boolean needsEntry(boolean grows) {
     boolean first = grows && !progressNoted;
     progressNoted |= grows;
     return first;
@@ -232,7 +253,7 @@ public final class ReplicaContent {
 
   public LogEntry takeProgress() {
     progressNoted = false;
-    return LogEntry.progress(number, watermark, durableVersion);
+    return LogEntry.progress(number, watermark, durableVersion, flushedVersion);
   }
 
   /** Resolves blocks of a snapshot. Their index pages must be cached in every map of the chain. */

@@ -141,7 +141,8 @@ final class MishapSoakTest {
     AtomicBoolean repairing = new AtomicBoolean(true);
     List<FutureTask<Void>> starts =
         forEachPod(pod -> pod.run(calm.isEmpty() ? NODES : calm, repairing::get));
-    Operator operator = new Operator(api, Release.checkout(), pods, this::declareLoss);
+    Operator operator =
+        new Operator(api, Release.checkout(), pods, volume -> acceptLoss(volume, mishap, holders));
     try {
       Thread.sleep(unattended);
       if (strike.isPresent()) {
@@ -219,8 +220,21 @@ final class MishapSoakTest {
     }
   }
 
+  /** Only a disk that went back or is gone can cost a volume its data. */
+  private void acceptLoss(String volumeId, Mishap mishap, Map<String, List<String>> holders) {
+    List<String> changed = new ArrayList<>();
+    for (Change change : Change.values()) {
+      changed.addAll(mishap.machinesWith(Part.DISKS, change));
+    }
+    assertThat(holders.getOrDefault(volumeId, changed))
+        .as("the replicas of %s, whose data the status advises to give up", volumeId)
+        .containsAnyElementsOf(changed);
+    declareLoss(volumeId);
+  }
+
   /**
-   * A reverted replica can look current if the store or the controller fails too (guarantees.md).
+   * A reverted replica can look current if the store or the controller fails too, and no current
+   * replica responds (guarantees.md).
    */
   private void exceptWhatNoRecordShows(
       Mishap mishap, Optional<Strike> strike, Map<String, List<String>> holders) {
@@ -232,9 +246,11 @@ final class MishapSoakTest {
       return;
     }
     List<String> reverted = mishap.machinesWith(Part.DISKS, Change.REVERTED);
+    List<String> disturbed = new ArrayList<>(mishap.machines());
+    strike.ifPresent(it -> disturbed.add(it.machine.name()));
     holders.forEach(
         (volume, nodes) -> {
-          if (!Collections.disjoint(nodes, reverted)) {
+          if (!Collections.disjoint(nodes, reverted) && disturbed.containsAll(nodes)) {
             declareLoss(volume);
           }
         });

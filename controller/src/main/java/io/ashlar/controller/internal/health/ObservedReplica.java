@@ -6,6 +6,7 @@ import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.DiskClass;
 import io.ashlar.model.internal.Durability.Departure;
+import io.ashlar.model.internal.ReplicaVersions;
 import io.ashlar.model.internal.StaleReplicaRules;
 import java.util.Optional;
 
@@ -32,16 +33,7 @@ public record ObservedReplica(
     SnapshotSpace snapshotSpace,
     String diskClass,
     boolean needsSource,
-    Optional<Versions> versions) {
-
-  /**
-   * @param clean it has not lost power since it was last in sync
-   */
-  public record Versions(long highest, long watermark, long durable, boolean clean) {
-    public long reached() {
-      return Math.max(highest, watermark);
-    }
-  }
+    Optional<ReplicaVersions> versions) {
 
   /** Whether it is empty, or its first resync is unfinished. */
   public boolean wasNeverComplete() {
@@ -124,14 +116,13 @@ public record ObservedReplica(
     return StaleReplicaRules.isOlderThanItsDeparture(member, promisedEpoch, reached());
   }
 
-  /** Whether it has synced writes that the replicas which stayed never had (I41). */
+  /** Whether it has flushed writes that the replicas which stayed never had (I41). */
   public boolean exceeds(Departure departure) {
-    return versions.isPresent()
-        && departure.isExceededBy(versions.get().highest(), versions.get().durable());
+    return versions.isPresent() && departure.isExceededBy(versions.get());
   }
 
   /** Unlimited if its node does not tell. */
   long reached() {
-    return versions.map(Versions::reached).orElse(Long.MAX_VALUE);
+    return versions.map(ReplicaVersions::reached).orElse(Long.MAX_VALUE);
   }
 }

@@ -228,6 +228,7 @@ final class ReplicaInventory {
         .setStoredBytes(sample.storedBytes)
         .setSnapshotBytes(sample.snapshotBytes)
         .setDurableVersion(machine.durableVersion())
+        .setFlushedVersion(machine.flushedVersion())
         .setHighestVersion(sample.highestVersion)
         .setWatermark(sample.watermark)
         .setSizeBytes(meta.sizeBytes())
