@@ -63,6 +63,7 @@ const REMEDIES: [string, string, string, string?][] = [
   ],
   ["backup delete bak", "Delete backup", "DELETE /backups/bak", "nightly"],
   ["backup promote vol-a --force", "Use again", 'POST /restores/vol-a/promote {"force":true}'],
+  ["backup restore bak --claim a/b --replace", "Restore backup", 'POST /replacements {"backup":"bak","claim":"a/b"}'],
   ["backup verify bak", "Verify backup", "POST /backups/bak/verify"],
   ["disk drain --node n d1", "Drain disk", 'PATCH /nodes/n/disks/d1 {"draining":true}'],
   ["disk remove --node n d1", "Remove disk", "DELETE /nodes/n/disks/d1", "remove"],

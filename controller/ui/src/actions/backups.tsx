@@ -92,6 +92,19 @@ export function RestoreBackup({ backup }: { backup: Backup }) {
   );
 }
 
+export function ReplaceFromBackup({ backup, claim, warning }: { backup: Backup; claim: string; warning: string }) {
+  const run = async () => {
+    await change("POST", "/replacements", { backup: backup.id, claim } satisfies Schemas["NewReplacement"]);
+    return `Restoring ${backup.name} under claim ${claim}`;
+  };
+  return (
+    <ActionDialog title={`Restore ${backup.name} under ${claim}`} verb="Restore" destructive run={run}>
+      <p>The claim's pods are restarted, and its present volume goes to the trash.</p>
+      <p>{warning}</p>
+    </ActionDialog>
+  );
+}
+
 export function VerifyBackup({ backup }: { backup: Backup }) {
   const run = async () => {
     await change("POST", path`/backups/${backup.id}/verify`);

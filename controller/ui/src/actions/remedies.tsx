@@ -3,7 +3,7 @@ import { get, list, path } from "../api/client";
 import type { Backup, Disk, Node, Operation, Schemas, Trashed, Volume } from "../api/types";
 import { Command } from "../components/Command";
 import { ActionButton } from "./ActionDialog";
-import { BackUp, DeleteBackup, VerifyBackup } from "./backups";
+import { BackUp, DeleteBackup, ReplaceFromBackup, RestoreBackup, VerifyBackup } from "./backups";
 import { AddDisk, DrainDisk, RemoveDisk } from "./disks";
 import { AcknowledgeDisks, AdoptDisks, ChangeScheduling, RemoveNode, SetClusterId } from "./nodes";
 import { CancelOperation } from "./operations";
@@ -52,6 +52,16 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
       return ["Delete backup", async () => <DeleteBackup backup={await backup()} />];
     case "backup promote":
       return ["Use again", async () => <ForcePromotion volume={await volume()} warning={warning} />];
+    case "backup restore":
+      return [
+        "Restore backup",
+        async () =>
+          words.includes("--replace") ? (
+            <ReplaceFromBackup backup={await backup()} claim={option("--claim")} warning={warning} />
+          ) : (
+            <RestoreBackup backup={await backup()} />
+          ),
+      ];
     case "backup verify":
       return ["Verify backup", async () => <VerifyBackup backup={await backup()} />];
     case "cluster confirm-time":

@@ -9,6 +9,8 @@ import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.status.Action;
 import io.ashlar.controller.internal.status.Finding;
 import io.ashlar.controller.internal.status.FindingCode;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Scheduling;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -173,6 +176,7 @@ final class Administrator {
               () ->
                   site.restores()
                       .promote(site.record(warnedAbout(action)), Restores.Promotion.FORCE);
+          case BACKUP_RESTORE -> () -> restoreLost(action);
           case BACKUP_VERIFY -> () -> backups().verify(backups().get(words.getFirst()));
           case DISK_DRAIN -> () -> disksOf(action).drain(words.get(2));
           case DISK_REMOVE ->
@@ -289,6 +293,18 @@ final class Administrator {
       Violation.require(backup.damaged(), "the advice is to delete a good backup: %s", backup);
     }
     backups().delete(backup);
+  }
+
+  /** The model's claims cannot change their volume, so both end once the restore is accepted. */
+  private void restoreLost(Action action) {
+    requireWarning(action);
+    BackupRecord backup = backups().get(action.arguments().getFirst());
+    Violation.require(backup.good(), "the advice is to restore a damaged backup: %s", backup);
+    VolumeRequest request =
+        VolumeRequest.of(site.newName("restored"), SizeRange.ANY, SimClient.USE, Map.of());
+    VolumeId restored = site.get(() -> site.restores().create(request, backup, false, "")).id();
+    giveUp(restored);
+    giveUp(new VolumeId(backup.volumeId()));
   }
 
   private ModelDisks disksOf(Action action) {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.internal.status.Action;
 import io.ashlar.controller.internal.status.Checklist;
 import io.ashlar.controller.internal.status.ChecklistService;
+import io.ashlar.controller.internal.status.Finding;
 import io.ashlar.controller.internal.status.MetadataStatus;
 import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.volume.SizeRange;
@@ -59,6 +61,44 @@ final class BackupRemediesTest {
     assertThat(backups().list())
         .singleElement()
         .matches(it -> it.good() && !it.id().equals(former));
+  }
+
+  @Test
+  void aBackupIsOfferedBeforeAnOlderReplica() {
+    timeline.runUntilCalm();
+    site.stopPod(volume);
+    List<ModelNode> holders =
+        site.world.truth(volume).replicas.stream().map(it -> it.node).toList();
+    holders.getFirst().stop();
+    timeline.run(Duration.ofMinutes(1));
+    var _ = site.write(volume);
+    var request =
+        new Backups.Request(
+            "monday",
+            ModelSite.TARGET,
+            List.of(site.record(volume)),
+            "",
+            BackupRecord.Options.DEFAULT);
+    String id = site.get(() -> backups().create(request)).getFirst().id();
+    var _ = site.awaitBackup(id, BackupRecord::good);
+    site.stopPod(volume);
+    holders.getLast().stop();
+    site.world.deleteNode(holders.getLast());
+    holders.getFirst().start();
+    timeline.run(Duration.ofMinutes(2));
+
+    Finding loss =
+        site.get(() -> site.client().findings()).stream()
+            .filter(it -> it.code().equals("DataLost"))
+            .findFirst()
+            .orElseThrow();
+    assertThat(loss.command()).startsWith("ashlar backup restore " + id);
+    assertThat(loss.actions())
+        .extracting(Action::verb)
+        .containsExactly(Action.Verb.BACKUP_RESTORE, Action.Verb.VOLUME_PROMOTE);
+    assertThat(loss.actions().getFirst().warning())
+        .contains("newer than the replica on " + holders.getFirst().id);
+    administrator.carryOut(loss.actions().getFirst());
   }
 
   @Test

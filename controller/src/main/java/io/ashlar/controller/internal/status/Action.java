@@ -13,6 +13,7 @@ public record Action(Verb verb, List<String> arguments, String warning) {
     BACKUP_CREATE,
     BACKUP_DELETE,
     BACKUP_PROMOTE,
+    BACKUP_RESTORE,
     BACKUP_VERIFY,
     CLUSTER_CONFIRM_TIME,
     CLUSTER_RECOVER,

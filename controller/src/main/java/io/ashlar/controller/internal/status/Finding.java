@@ -57,6 +57,10 @@ public record Finding(
     this(severity, kind, message, remedy, action.command(), List.of(), 0, List.of(action));
   }
 
+  Finding withCommand(String next) {
+    return new Finding(severity, kind, message, remedy, next, volumes, volumeCount, actions);
+  }
+
   Finding offering(Action action) {
     return offering(List.of(action));
   }

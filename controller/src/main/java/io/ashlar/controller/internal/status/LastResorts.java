@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.status;
 
+import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.internal.health.Observations;
 import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.controller.internal.health.VolumeHealth;
@@ -12,6 +13,10 @@ import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.Version;
+import io.ashlar.model.internal.ReplicaVersions;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -21,19 +26,30 @@ import java.util.stream.Stream;
 /**
  * Adds the actions that give up data, for when a volume's nodes or disks cannot be brought back.
  */
-record LastResorts(Cluster cluster, Predicate<NodeId> lockedOut) {
+record LastResorts(Cluster cluster, Optional<Catalog> backups, Predicate<NodeId> lockedOut) {
   Finding addedTo(Finding finding) {
-    return finding.volumes().stream()
-        .flatMap(it -> cluster.cachedVolume(it.id()).stream())
-        .flatMap(it -> of(finding.kind(), it).stream())
-        .findFirst()
-        .map(finding::offering)
-        .orElse(finding);
+    for (Finding.Subject subject : finding.volumes()) {
+      Optional<VolumeRecord> volume = cluster.cachedVolume(subject.id());
+      List<Action> choices = volume.isEmpty() ? List.of() : of(finding.kind(), volume.get());
+      if (choices.size() > 1 && finding.kind() == FindingCode.DATA_LOST) {
+        return finding.withCommand(choices.getFirst().command()).offering(choices);
+      }
+      if (!choices.isEmpty()) {
+        return finding.offering(choices);
+      }
+    }
+    return finding;
   }
 
-  private Optional<Action> of(FindingCode code, VolumeRecord volume) {
+  private List<Action> of(FindingCode code, VolumeRecord volume) {
     return switch (code) {
       case DATA_LOST, VOLUME_UNAVAILABLE, RECORD_UNVERIFIED -> afterLoss(volume);
+      default -> onlyChoice(code, volume).stream().toList();
+    };
+  }
+
+  private Optional<Action> onlyChoice(FindingCode code, VolumeRecord volume) {
+    return switch (code) {
       case TRASH_DAMAGED, TRASH_HELD ->
           Optional.of(
                   Action.Verb.TRASH_PURGE
@@ -59,48 +75,32 @@ record LastResorts(Cluster cluster, Predicate<NodeId> lockedOut) {
         || (Rewind.unfinished(volume).isEmpty() && Replacement.unfinished(volume).isEmpty());
   }
 
-  private Optional<Action> afterLoss(VolumeRecord volume) {
+  private List<Action> afterLoss(VolumeRecord volume) {
     // A node that is locked out, is about to be adopted, or has yet to report may have the data.
     if (!isIdle(volume)
         || volume.replicas().stream().map(Member::node).anyMatch(lockedOut)
         || StartFindings.awaitsAbsentPool(cluster, volume)
         || !cluster.nodes().isLivenessKnown()
         || reachable().anyMatch(it -> !cluster.nodes().observations().isCurrent(it))) {
-      return Optional.empty();
+      return List.of();
     }
     VolumeHealth health = cluster.health().assess(volume);
-    if (cluster.isSure(volume) && health.diverged() && health.report().available() > 0) {
-      return Optional.of(
-          Action.Verb.VOLUME_ACKNOWLEDGE_LOSS
-              .with(volume.id())
-              .warning("An acknowledgement discards the writes that only the kept replica has."));
+    LossChoices choices = new LossChoices(cluster, backups);
+    if (!cluster.isSure(volume) || health.report().available() == 0) {
+      return choices.withoutReplicas(volume, survivor(volume, health));
     }
-    if (cluster.isSure(volume) && health.report().available() > 0) {
-      return Optional.of(
-              Action.Verb.VOLUME_ACKNOWLEDGE_LOSS
-                  .with(volume.id())
-                  .warning(
-                      "After an acknowledgement, the lost blocks stay unreadable until they are"
-                          + " overwritten."))
-          .filter(_ -> health.loss().replicas().isEmpty());
+    if (health.diverged()) {
+      return choices.afterDivergence(volume, health);
     }
-    return Optional.of(
-        survivor(volume, health)
-            .map(
-                node ->
-                    Action.Verb.VOLUME_PROMOTE
-                        .with(volume.id(), node)
-                        .warning(
-                            "Only if no other replica can return: a promotion discards the writes that the one on %s has missed."
-                                .formatted(node)))
-            .orElseGet(
-                () ->
-                    Action.Verb.VOLUME_DELETE
-                        .with(volume.id())
-                        .warning(
-                            "Only if no replica can return: deleting the volume or its claim gives"
-                                + " up its data. To keep the claim, restore a backup with --replace"
-                                + " instead.")));
+    if (!health.loss().replicas().isEmpty()) {
+      return List.of();
+    }
+    return List.of(
+        Action.Verb.VOLUME_ACKNOWLEDGE_LOSS
+            .with(volume.id())
+            .warning(
+                "After an acknowledgement, the lost blocks stay unreadable until they are"
+                    + " overwritten."));
   }
 
   /** An unverified record may not name the replicas that were added since the store's backup. */
@@ -113,9 +113,14 @@ record LastResorts(Cluster cluster, Predicate<NodeId> lockedOut) {
   }
 
   private Optional<NodeId> newest(Function<NodeId, Stream<ObservedReplica>> replicas) {
+    // A fence raises the promise of an image too, so the versions count first.
+    Comparator<ObservedReplica> age =
+        Comparator.<ObservedReplica>comparingLong(
+                it -> it.versions().map(ReplicaVersions::reached).orElse(Version.NONE))
+            .thenComparingInt(ObservedReplica::promisedEpoch);
     return reachable()
-        .flatMap(node -> replicas.apply(node).map(it -> Map.entry(node, it.promisedEpoch())))
-        .max(Map.Entry.comparingByValue())
+        .flatMap(node -> replicas.apply(node).map(it -> Map.entry(node, it)))
+        .max(Map.Entry.comparingByValue(age))
         .map(Map.Entry::getKey);
   }
 

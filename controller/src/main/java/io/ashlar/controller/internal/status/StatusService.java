@@ -322,7 +322,8 @@ public final class StatusService {
       all.addAll(new DiskClassFindings(cluster, name).of(records));
     }
     Findings.ofUnrecorded(UnrecordedReplicas.of(cluster)).ifPresent(all::add);
-    all.replaceAll(new LastResorts(cluster, explained)::addedTo);
+    all.replaceAll(
+        new LastResorts(cluster, backups.map(BackupContext::catalog), explained)::addedTo);
     all.sort(Comparator.comparing(Finding::severity));
     return all;
   }

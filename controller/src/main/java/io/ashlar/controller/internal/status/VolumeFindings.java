@@ -85,8 +85,8 @@ final class VolumeFindings {
               FindingCode.DATA_LOST,
               it -> it.lostAllReplicas() && it.assessed().promotable().isPresent(),
               "lost every in-sync replica; an outdated one survives",
-              "Bring back the missing disks. If they are gone, detach the volume and promote the"
-                  + " outdated replica, which loses the newer writes:",
+              "Bring back the missing disks. If they are gone, detach the volume, and continue from"
+                  + " older data:",
               "ashlar volume promote VOLUME NODE"),
           new Rule(
               Severity.CRITICAL,
@@ -101,10 +101,8 @@ final class VolumeFindings {
               it -> it.assessed().diverged() && it.assessed().promotable().isPresent(),
               "a replica with writes that the in-sync replicas never had, because they went back in"
                   + " time",
-              "Ashlar keeps both until you choose. 'ashlar volume acknowledge-loss' discards those"
-                  + " writes. To return to them, which discards what was written since, detach the"
-                  + " volume and run:",
-              "ashlar volume promote VOLUME NODE"),
+              "Ashlar keeps both until you choose.",
+              INSPECT),
           new Rule(
               Severity.CRITICAL,
               FindingCode.DATA_LOST,

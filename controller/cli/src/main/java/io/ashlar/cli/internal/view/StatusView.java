@@ -8,9 +8,10 @@ import io.ashlar.cli.internal.client.generated.FindingAction;
 import io.ashlar.cli.internal.client.generated.FindingVolume;
 import io.ashlar.cli.internal.client.generated.NodeCounts;
 import io.ashlar.cli.internal.client.generated.Status;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The cluster's health and findings as text. */
 public final class StatusView {
@@ -93,15 +94,23 @@ public final class StatusView {
     boolean isChoice =
         actions.stream()
             .anyMatch(it -> it.command().equals(finding.command()) && !it.warning().isEmpty());
-    return Stream.concat(
-            Stream.of(
-                finding.message() + " [" + finding.code() + "]",
-                more > 0 ? volumes + " and " + more + " more" : volumes,
-                finding.remedy(),
-                isChoice ? "" : commandLine(finding.command())),
-            actions.stream()
-                .filter(it -> isChoice || !finding.command().startsWith("ashlar " + it.verb()))
-                .flatMap(it -> Stream.of(it.warning(), commandLine(it.command()))))
+    List<String> lines = new ArrayList<>();
+    lines.add(finding.message() + " [" + finding.code() + "]");
+    lines.add(more > 0 ? volumes + " and " + more + " more" : volumes);
+    lines.add(finding.remedy());
+    Predicate<FindingAction> isOwn =
+        it -> !isChoice && finding.command().startsWith("ashlar " + it.verb());
+    if (!isChoice) {
+      actions.stream().filter(isOwn).findFirst().ifPresent(it -> lines.add(it.warning()));
+      lines.add(commandLine(finding.command()));
+    }
+    for (FindingAction action : actions) {
+      if (!isOwn.test(action)) {
+        lines.add(action.warning());
+        lines.add(commandLine(action.command()));
+      }
+    }
+    return lines.stream()
         .filter(line -> !line.isEmpty())
         .map(line -> "  " + Terminal.printable(line) + "\n")
         .collect(Collectors.joining("", "\n" + Terminal.severity(finding.severity().text()), ""));
