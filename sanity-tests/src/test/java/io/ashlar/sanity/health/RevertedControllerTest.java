@@ -1,5 +1,7 @@
 package io.ashlar.sanity.health;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_IDENTITY;
+import static io.ashlar.sanity.internal.checks.ProductFeature.RECOVERY;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +17,9 @@ import org.junit.jupiter.api.Test;
 
 /** The controller and node1 return to an image, while the other nodes keep running. */
 @Scenario
-@Check(name = "56-reverted-controller")
+@Check(
+    name = "56-reverted-controller",
+    covers = {NODE_IDENTITY, RECOVERY})
 final class RevertedControllerTest {
   private static final String DAMAGE = Release.checkout() + "/deploy/dev/lib/damage";
   private static final List<String> IMAGED = List.of("node1", "controller");

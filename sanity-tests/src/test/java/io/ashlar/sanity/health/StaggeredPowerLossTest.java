@@ -1,5 +1,6 @@
 package io.ashlar.sanity.health;
 
+import static io.ashlar.sanity.internal.checks.ProductFeature.REPLICATION;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * return last. That is no loss of flushed data, so it needs no operator.
  */
 @Scenario
-@Check(name = "53-staggered-power-loss")
+@Check(name = "53-staggered-power-loss", covers = REPLICATION)
 final class StaggeredPowerLossTest {
   private static final String DAMAGE = Release.checkout() + "/deploy/dev/lib/damage";
   private static final List<String> OTHERS = List.of("node2", "node3");
