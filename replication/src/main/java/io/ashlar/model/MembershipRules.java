@@ -1,6 +1,7 @@
 package io.ashlar.model;
 
 import io.ashlar.model.internal.Durability;
+import io.ashlar.model.internal.EpochBudget;
 import io.ashlar.model.internal.MultiAttachRules;
 import io.ashlar.model.internal.ResumeToken;
 import java.util.ArrayList;
@@ -48,6 +49,10 @@ public final class MembershipRules {
     }
     if (after.epoch() < before.epoch() || after.epoch() >= Version.EPOCH_MAX) {
       return refused("epoch cannot go from %s to %s", before.epoch(), after.epoch());
+    }
+    boolean serves = after.inUse() && after.coordinator().isPresent();
+    if (serves && after.epoch() > before.epoch() && EpochBudget.NO_ATTACHMENTS.isReachedBy(after)) {
+      return refused("its last epochs are kept for a backup: detach it");
     }
     if (after.settled() < before.settled() && !followsOne(after)) {
       return refused(

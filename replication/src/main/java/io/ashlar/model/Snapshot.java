@@ -2,6 +2,8 @@ package io.ashlar.model;
 
 import static io.ashlar.model.Invariants.check;
 
+import io.ashlar.model.internal.Internal;
+
 /**
  * A snapshot of a volume is a version: it holds, of every block, what had the highest version up to
  * this one. So replicas need no agreement about a moment to have the same.
@@ -12,10 +14,17 @@ import static io.ashlar.model.Invariants.check;
  */
 public record Snapshot(
     @StoredAs(value = "number", identity = true) int number, @StoredAs("version") long version) {
-  public static final int NUMBER_MAX = (1 << 23) - 1;
+  /** Lasts 68 years at one snapshot a second. */
+  public static final int NUMBER_MAX = Integer.MAX_VALUE - 1;
 
   public Snapshot {
-    check(number > 0 && number <= NUMBER_MAX, "a snapshot has number %s", number);
+    check(isNumber(number), "a snapshot has number %s", number);
     check(version >= 0, "snapshot %s has version %s", number, version);
+  }
+
+  /** Whether a snapshot can have this number. The {@link Address} tag 0 is the volume's. */
+  @Internal
+  public static boolean isNumber(long number) {
+    return number > 0 && number <= NUMBER_MAX && Address.tag((int) number) != 0;
   }
 }

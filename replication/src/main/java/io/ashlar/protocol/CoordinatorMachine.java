@@ -102,6 +102,9 @@ public final class CoordinatorMachine {
   private final ReplicaComparison comparison;
   private final CoordinatorCounters counters = new CoordinatorCounters();
 
+  /** Of the attachment that it serves now. */
+  private OptionalLong generation;
+
   private boolean advancing;
   private boolean closeRequested;
   private boolean ticksSuspended;
@@ -112,6 +115,7 @@ public final class CoordinatorMachine {
       Opening opening, CoordinatorEffects effects, Timing timing, PayloadPool pool) {
     VolumeId volume = opening.volume();
     this.opening = opening;
+    this.generation = opening.generation();
     this.self = opening.self();
     this.effects = effects;
     this.record = new RecordClient(effects, timing, this::recordChanged);
@@ -304,6 +308,16 @@ public final class CoordinatorMachine {
     }
   }
 
+  /**
+   * Serves a later attachment of its node in the same epoch, or none. The caller has flushed and
+   * ended its sessions, and has seen the new attachment in a record that names this coordinator.
+   */
+  @Internal
+  public void reassign(OptionalLong next, long time) {
+    generation = next;
+    recordMayHaveChanged(time);
+  }
+
   /** The record may have changed (new members, new size, new mode): read it again. */
   public void recordMayHaveChanged(long time) {
     status.setNow(time);
@@ -454,6 +468,10 @@ public final class CoordinatorMachine {
       end("volume deleted");
       return;
     }
+    if (record.current() != null && context.epoch() >= Version.EPOCH_MAX) {
+      end("the volume has used all its epochs");
+      return;
+    }
     if (state() == CoordinatorState.OPENING) {
       takeover.open(closeRequested).ifPresent(this::end);
       return;
@@ -527,7 +545,7 @@ public final class CoordinatorMachine {
 
   /** Whether no front-end depends on this coordinator. */
   private boolean isDispensable() {
-    return closeRequested || opening.generation().isEmpty();
+    return closeRequested || generation.isEmpty();
   }
 
   private void pump() {
@@ -555,9 +573,11 @@ public final class CoordinatorMachine {
 
   private boolean fencedByRecord() {
     Membership membership = record.membership();
+    // After a reassignment, the cached record may be from before the attachment.
     boolean otherAttachment =
-        opening.generation().isPresent()
-            && membership.generationOf(self.node()) != opening.generation().getAsLong();
+        generation.isPresent()
+            && membership.generation() >= generation.getAsLong()
+            && membership.generationOf(self.node()) != generation.getAsLong();
     return !membership.names(self.instance()) || otherAttachment;
   }
 

@@ -467,7 +467,7 @@ final class ClonedStore implements ReplicaStore {
     long lowest = Math.max(atLeast, source().snapshot().version());
     long highest =
         snapshots().stream()
-            .filter(it -> it.number() == Address.snapshot(run.firstBlock()))
+            .filter(it -> Address.isIn(run.firstBlock(), it.number()))
             .mapToLong(Snapshot::version)
             .findAny()
             .orElse(Long.MAX_VALUE);

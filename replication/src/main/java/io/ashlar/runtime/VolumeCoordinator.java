@@ -16,6 +16,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.ComparisonProgress;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.CoordinatorState;
@@ -126,6 +127,12 @@ public final class VolumeCoordinator implements BlockDevice {
 
   public void recordMayHaveChanged() {
     machine.recordMayHaveChanged(now());
+  }
+
+  /** {@link CoordinatorMachine#reassign}. */
+  @Internal
+  public void reassign(OptionalLong generation) {
+    machine.reassign(generation, now());
   }
 
   /** {@link CoordinatorMachine#takeSnapshot}. */

@@ -10,6 +10,7 @@ import io.ashlar.block.BlockSeal;
 import io.ashlar.block.Codec;
 import io.ashlar.block.Payload;
 import io.ashlar.block.TailEntry;
+import io.ashlar.model.Address;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
@@ -20,8 +21,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -147,12 +150,14 @@ final class BodyReader {
   List<Snapshot> snapshots() throws FrameException {
     int count = count(SNAPSHOT_BYTES);
     List<Snapshot> snapshots = new ArrayList<>(count);
+    Set<Integer> tags = new HashSet<>();
     int last = 0;
     for (int i = 0; i < count; i++) {
       int number = i32();
       long version = i64();
-      boolean possible = number > last && number <= Snapshot.NUMBER_MAX && version >= 0;
+      boolean possible = number > last && Snapshot.isNumber(number) && version >= 0;
       require(possible, "snapshot %s behind another one, or impossible", number);
+      require(tags.add(Address.tag(number)), "snapshot %s has the tag of another one", number);
       snapshots.add(new Snapshot(number, version));
       last = number;
     }

@@ -5,7 +5,6 @@ import static io.ashlar.wire.FrameHeader.require;
 
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
-import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
@@ -171,7 +170,7 @@ final class SweepCodec {
   }
 
   private static long extentAddress(BodyReader in) throws FrameException {
-    return between(in, 0, Address.ofExtent(Snapshot.NUMBER_MAX, ChangedExtents.END - 1));
+    return between(in, 0, Address.ofExtent(Address.TAG_MAX, ChangedExtents.END - 1));
   }
 
   private static long between(BodyReader in, long min, long max) throws FrameException {

@@ -103,7 +103,9 @@ public final class SimCluster {
     int released = checksAvailability() ? 4 : 3;
     this.hardware =
         new SimHardware(
-            events, rng.fork("hardware"), reverts() ? FeatureLevel.SUPPORTED : released);
+            events,
+            rng.fork("hardware"),
+            reverts() || isAged() ? FeatureLevel.SUPPORTED : released);
     this.commits = new SimCommits(this, rng.fork("commits"));
     this.network =
         new SimNetwork(
@@ -141,6 +143,10 @@ public final class SimCluster {
     this.balance = new SimBalance(this, rng.fork("balance"), nemesis);
   }
 
+  boolean isAged() {
+    return workload == Workload.AGED;
+  }
+
   private VolumeView firstView() {
     List<Member> members = new ArrayList<>();
     int number = 0;
@@ -152,6 +158,9 @@ public final class SimCluster {
     }
     long settled = options.cloned() ? SimClone.source(options).settled() : Version.NONE;
     int epoch = options.cloned() ? Version.epoch(settled) : 1;
+    if (isAged()) {
+      epoch = SimAge.firstEpoch(rng.fork("age"));
+    }
     Membership membership =
         new Membership(
             77, epoch, Optional.empty(), Optional.empty(), 0, settled, members, List.of(), 0);

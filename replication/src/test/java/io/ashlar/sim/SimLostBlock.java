@@ -8,9 +8,11 @@ import io.ashlar.block.BlockRequest;
 import io.ashlar.block.BlockRequest.Kind;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.Payload;
+import io.ashlar.model.Address;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
+import io.ashlar.model.Snapshot;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreProbe;
 import java.nio.ByteBuffer;
@@ -148,8 +150,8 @@ final class SimLostBlock {
         return false;
       }
     }
-    cluster.serving().orElseThrow().takeSnapshot(SNAPSHOT, taken -> {});
-    cluster.await("snapshot taken", () -> membership().snapshot(SNAPSHOT).isPresent());
+    cluster.serving().orElseThrow().takeSnapshot(snapshotNumber(), taken -> {});
+    cluster.await("snapshot taken", () -> membership().snapshot(snapshotNumber()).isPresent());
     overwrite(block);
     return true;
   }
@@ -158,7 +160,8 @@ final class SimLostBlock {
   private void cancelRollback(long lost) {
     long other = (lost + 1) % cluster.options().blocks();
     byte[] current = overwrite(other);
-    reattachAfter(old -> MembershipRules.rollingBack(old, SNAPSHOT).withRollbackUnstarted(true));
+    reattachAfter(
+        old -> MembershipRules.rollingBack(old, snapshotNumber()).withRollbackUnstarted(true));
     cluster.await(
         "rollback blocked",
         () ->
@@ -254,5 +257,9 @@ final class SimLostBlock {
             });
     cluster.events().runUntil(cluster.events().now() + SimCluster.SECOND / 10);
     return good[0];
+  }
+
+  private int snapshotNumber() {
+    return cluster.isAged() ? Snapshot.NUMBER_MAX - Address.TAG_MAX / 2 : SNAPSHOT;
   }
 }

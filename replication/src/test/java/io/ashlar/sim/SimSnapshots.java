@@ -95,7 +95,8 @@ final class SimSnapshots {
   }
 
   private void take(VolumeCoordinator coordinator) {
-    int number = ++numbers;
+    numbers++;
+    int number = cluster.isAged() ? SimAge.snapshotNumber(numbers) : numbers;
     waiting = true;
     asked.put(number, new Asked(cluster.events().now()));
     coordinator.takeSnapshot(

@@ -16,6 +16,8 @@ enum Workload {
   AVAILABILITY(50_000_000),
   /** The volume is a clone with snapshots; odd seeds balance disks. */
   CLONES(100_000_000),
+  /** The volume starts near the bounds of its counters; see {@link SimAge}. */
+  AGED(150_000_000),
   /** A node gets the record only while that names it. */
   WITHHOLDING(200_000_000),
   /** The same, and several nodes use the volume; odd seeds have three loops. */

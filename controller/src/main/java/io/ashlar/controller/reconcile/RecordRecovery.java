@@ -10,6 +10,7 @@ import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.internal.StandbyCoordinator;
 import io.ashlar.controller.state.internal.RecoveredIntent;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.VolumeHistory;
@@ -136,7 +137,10 @@ public final class RecordRecovery {
               "the store was restored from a backup, and a node's recovery catalog is not read"
                   + " yet");
       case Known known -> {
-        VolumeRecord next = saved.named(corrected(record, known, about.copies(), saved, era));
+        VolumeRecord next =
+            StandbyCoordinator.recovered(
+                saved.newerThan(record, about.copies()).orElse(record),
+                saved.named(corrected(record, known, about.copies(), saved, era)));
         if (cluster.volumes().swap(volume, next).isPresent()) {
           problems.remove(record.id());
           log.info(

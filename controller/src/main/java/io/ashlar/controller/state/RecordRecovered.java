@@ -116,8 +116,9 @@ public final class RecordRecovered {
     int highest = there.stream().mapToInt(Snapshot::number).max().orElse(0);
     return new SnapshotBook(
         Math.min(
-            Math.max(old.snapshots().lastNumber(), highest) + NUMBERS_LEFT_OUT,
-            Snapshot.NUMBER_MAX),
+                Math.max(old.snapshots().lastNumber(), highest),
+                Snapshot.NUMBER_MAX - NUMBERS_LEFT_OUT)
+            + NUMBERS_LEFT_OUT,
         all,
         old.snapshots().sourceDeleted(),
         true);

@@ -1,5 +1,6 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.StoredAs;
 import java.util.ArrayList;
@@ -90,8 +91,14 @@ public record SnapshotBook(
 
   /** With those only that are wanted. */
   public SnapshotBook only(Predicate<VolumeSnapshot> wanted) {
+    int last = lastNumber;
+    for (VolumeSnapshot snapshot : all) {
+      if (!wanted.test(snapshot)) {
+        last = Counters.lastNumberAfterDeleting(snapshot.number(), last);
+      }
+    }
     return new SnapshotBook(
-        lastNumber,
+        last,
         all.stream().filter(wanted).toList(),
         sourceDeleted,
         deletionUntold,

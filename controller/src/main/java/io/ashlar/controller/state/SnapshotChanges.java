@@ -1,5 +1,6 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
@@ -25,7 +26,7 @@ public final class SnapshotChanges {
     return record.withSnapshots(
         book.with(
             new VolumeSnapshot(
-                book.lastNumber() + 1,
+                Counters.nextSnapshotNumber(record),
                 name,
                 record.spec().sizeBytes(),
                 nowMillis,

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * their number.
  */
 public record SnapshotIds(String volumeId, int number) {
-  private static final Pattern ID = Pattern.compile("(vol-[0-9a-f-]+)@([1-9][0-9]{0,6})");
+  private static final Pattern ID = Pattern.compile("(vol-[0-9a-f-]+)@([1-9][0-9]{0,9})");
 
   public static String of(VolumeId volume, int number) {
     return volume.value() + "@" + number;
@@ -23,9 +23,9 @@ public record SnapshotIds(String volumeId, int number) {
     if (!matcher.matches() || VolumeKeys.ofId(matcher.group(1)).isEmpty()) {
       return Optional.empty();
     }
-    int number = Integer.parseInt(matcher.group(2));
+    long number = Long.parseLong(matcher.group(2));
     return number > Snapshot.NUMBER_MAX
         ? Optional.empty()
-        : Optional.of(new SnapshotIds(matcher.group(1), number));
+        : Optional.of(new SnapshotIds(matcher.group(1), (int) number));
   }
 }

@@ -9,6 +9,7 @@ import io.ashlar.controller.state.Operations.Deleting;
 import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.internal.Comparison;
+import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
@@ -372,6 +373,7 @@ public record VolumeRecord(
 
   public VolumeRecord attached(Attachment attachment, VolumeUse use, boolean readOnly) {
     check(visible() && operations.fencing().isEmpty(), "%s cannot be attached now", id);
+    Counters.requireAttachable(this);
     return withMembership(MembershipRules.attached(membership, attachment))
         .withPublication(Optional.of(new Publication(attachment.node(), use, readOnly)));
   }

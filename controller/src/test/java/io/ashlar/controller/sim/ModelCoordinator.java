@@ -40,7 +40,10 @@ final class ModelCoordinator {
   final CoordinatorRef self;
 
   /** Of its attachment; empty if it was opened for repair. */
-  final OptionalLong generation;
+  OptionalLong generation;
+
+  /** It has served a standby's job, and may serve the next. */
+  boolean retained;
 
   private final World world;
   private final ModelNode node;
@@ -71,7 +74,14 @@ final class ModelCoordinator {
     reload = true;
   }
 
+  void reassign(OptionalLong next) {
+    generation = next;
+    retained = next.isEmpty();
+    reload = true;
+  }
+
   void close() {
+    retained = false;
     closing = true;
     step();
   }
@@ -125,7 +135,8 @@ final class ModelCoordinator {
     boolean revoked =
         generation.isPresent()
             ? generation.getAsLong() != generationHere() || isAttachedElsewhere()
-            : membership.attachment().isPresent()
+            : !retained
+                && membership.attachment().isPresent()
                 && (!membership.isMultiAttached() || isAttachedElsewhere());
     return revoked || (opened && !membership.names(self.instance()));
   }

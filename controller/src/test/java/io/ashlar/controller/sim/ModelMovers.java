@@ -40,6 +40,7 @@ final class ModelMovers implements NodeChannels {
   private static final double RESTORE_SHARE = 0.02;
 
   private static final double FILLING = 0.8;
+  private static final int STALL_ROUNDS = 100;
 
   /** Backups of a corrupt file system. */
   final Set<String> corrupt = new HashSet<>();
@@ -65,6 +66,9 @@ final class ModelMovers implements NodeChannels {
 
   /** By scratch volume, the backup that it holds. */
   private final Map<String, String> restored = new HashMap<>();
+
+  /** By job, the rounds that it has waited for its coordinator. */
+  private final Map<String, Integer> waits = new HashMap<>();
 
   private record Job(JobSpec spec, ModelNode node, String bootId, JobStatus.Builder status) {}
 
@@ -302,8 +306,14 @@ final class ModelMovers implements NodeChannels {
     if (!attached || replica == null || !replica.isWhole()) {
       return interrupted(job, "the volume is fenced or lost");
     }
-    if (awaitsRollback(job, volume, OptionalLong.of(access.getGeneration()))) {
-      return State.RUNNING;
+    OptionalLong generation = OptionalLong.of(access.getGeneration());
+    boolean retains = job.spec.getRestore().getRetainCoordinator();
+    if (retains ? !isServed(job, volume, generation) : awaitsRollback(job, volume, generation)) {
+      boolean stalled =
+          retains
+              && !world.slow.contains(World.Work.JOBS)
+              && waits.merge(job.spec.getId(), 1, Integer::sum) > STALL_ROUNDS;
+      return stalled ? interrupted(job, "too few replicas respond") : State.RUNNING;
     }
     Manifest backup = Manifest.parse(job.spec.getRestore().getManifest());
     if (target.damaged.contains(backup.id()) || !target.manifests.containsKey(backup.id())) {
@@ -330,6 +340,29 @@ final class ModelMovers implements NodeChannels {
     restored.put(volume.value(), backup.id());
     replica.volume.content.bytes = total;
     replica.volume.content.write(target.tokens.get(backup.id()));
+    if (retains) {
+      job.node.coordinators.get(volume).reassign(OptionalLong.empty());
+    }
     return State.DONE;
+  }
+
+  /** Resumes the coordinator that the last job has retained, or opens one. */
+  private boolean isServed(Job job, VolumeId volume, OptionalLong generation) {
+    ModelCoordinator there = job.node.coordinators.get(volume);
+    if (there != null && there.generation.equals(generation)) {
+      return there.isServing();
+    }
+    if (there != null && there.retained && there.isServing() && isRecorded(there)) {
+      there.reassign(generation);
+      return true;
+    }
+    job.node.coordinators.put(
+        volume, new ModelCoordinator(world, job.node, world.truth(volume), generation));
+    return false;
+  }
+
+  private boolean isRecorded(ModelCoordinator coordinator) {
+    return world.records().stream()
+        .anyMatch(it -> it.membership().names(coordinator.self.instance()));
   }
 }

@@ -19,7 +19,8 @@ enum Preset {
   DIVERGENCE,
   IDENTITY,
   EXPAND,
-  CLOUD;
+  CLOUD,
+  AGED;
 
   /** A second one doubles the cost, and matters only where controllers fail over. */
   int controllers() {
@@ -43,6 +44,7 @@ enum Preset {
       case ADOPTIONS -> new AdoptionScenario(run)::run;
       case IDENTITY -> new IdentityScenario(run)::run;
       case CLOUD -> new PoolClaimScenario(run)::run;
+      case AGED -> new AgedScenario(run)::run;
       case EXPAND -> new AutoExpandScenario(run)::run;
     };
   }

@@ -5,6 +5,7 @@ import static io.ashlar.model.Invariants.check;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.protocol.CoordinatorState;
 import io.ashlar.runtime.NodePorts;
@@ -27,7 +28,11 @@ import java.util.function.Consumer;
  * holds for the whole node. Loop thread only, unless a method says otherwise.
  */
 public final class Coordinators {
-  private record Opened(VolumeCoordinator coordinator, boolean forRepair) {}
+  /**
+   * @param retainedAfter the generation that it has served, while it may serve a later one
+   */
+  private record Opened(
+      VolumeCoordinator coordinator, Ended ended, boolean forRepair, OptionalLong retainedAfter) {}
 
   private final NodePorts ports;
   private final ReplicaHost replicas;
@@ -119,8 +124,58 @@ public final class Coordinators {
   public void closeRepair(VolumeId volume) {
     Opened there = open.get(volume);
     if (there != null && there.forRepair) {
-      there.coordinator.close();
+      close(volume, there);
     }
+  }
+
+  private void close(VolumeId volume, Opened there) {
+    open.put(
+        volume, new Opened(there.coordinator, there.ended, there.forRepair, OptionalLong.empty()));
+    there.coordinator.close();
+  }
+
+  /**
+   * Keeps a job's coordinator open after its attachment, like one that was opened to repair. The
+   * job has flushed its writes and ended its session.
+   */
+  @Internal
+  public void retain(VolumeId volume, VolumeCoordinator coordinator, long generation) {
+    Opened there = open.get(volume);
+    if (there != null && there.coordinator == coordinator && !afterClose.containsKey(volume)) {
+      there.ended.next = new RepairListener();
+      open.put(volume, new Opened(coordinator, there.ended, true, OptionalLong.of(generation)));
+      coordinator.reassign(OptionalLong.empty());
+    }
+  }
+
+  /**
+   * Gives a retained coordinator to a later attachment, which then takes no epoch.
+   *
+   * @param recorded the instance that the record named, together with this generation and size
+   * @return false if there is none that fits, so that the caller must open one
+   */
+  @Internal
+  public boolean resume(
+      VolumeId volume,
+      long generation,
+      long recorded,
+      long sizeBytes,
+      VolumeCoordinator.Listener listener) {
+    Opened there = open.get(volume);
+    if (there == null || there.retainedAfter.orElse(generation) >= generation) {
+      return false;
+    }
+    VolumeCoordinator coordinator = there.coordinator;
+    if (coordinator.self().instance() != recorded
+        || coordinator.state() != CoordinatorState.SERVING
+        || coordinator.geometry().sizeBytes() < sizeBytes) {
+      return false;
+    }
+    there.ended.next = listener;
+    open.put(volume, new Opened(coordinator, there.ended, false, OptionalLong.empty()));
+    coordinator.reassign(OptionalLong.of(generation));
+    listener.serving(coordinator.machine().view().orElseThrow());
+    return true;
   }
 
   /** Closes whatever is open for the volume; {@code then} runs when nothing is. */
@@ -134,7 +189,7 @@ public final class Coordinators {
       next.run();
     } else {
       afterClose.put(volume, next);
-      there.coordinator.close();
+      close(volume, there);
     }
   }
 
@@ -147,13 +202,13 @@ public final class Coordinators {
     Ended ended = new Ended(volume, listener);
     VolumeCoordinator coordinator =
         new VolumeCoordinator(ports, replicas, volume, generation, key, inUse, ended);
-    open.put(volume, new Opened(coordinator, generation.isEmpty()));
+    open.put(volume, new Opened(coordinator, ended, generation.isEmpty(), OptionalLong.empty()));
     coordinator.open();
   }
 
   private final class Ended implements VolumeCoordinator.Listener {
     private final VolumeId volume;
-    private final VolumeCoordinator.Listener next;
+    private VolumeCoordinator.Listener next;
 
     Ended(VolumeId volume, VolumeCoordinator.Listener next) {
       this.volume = volume;

@@ -255,8 +255,7 @@ public final class DataMover {
   }
 
   ReplicaSnapshot snapshot(String volume, int number, long version) {
-    require(
-        number > 0 && number <= Snapshot.NUMBER_MAX && version >= 0, "invalid snapshot %s", number);
+    require(Snapshot.isNumber(number) && version >= 0, "invalid snapshot %s", number);
     VolumeId id = new VolumeId(volume);
     LocalReplicas.Pool pool = replicas.current(id);
     return new ReplicaSnapshot(pool.loop(), pool.replicas(), id, new Snapshot(number, version));
@@ -266,7 +265,14 @@ public final class DataMover {
     BackupReader reader = new BackupReader(repository, Manifest.parse(job.getManifest()), meter);
     BackupReader.Start start =
         new BackupReader.Start(job.getBlank(), job.getApplied(), job.getNextSection());
-    write(job.getVolume(), (writer, key) -> reader.restore(start, key, writer.sink()));
+    write(
+        job.getVolume(),
+        (writer, key) -> {
+          reader.restore(start, key, writer.sink());
+          if (job.getRetainCoordinator()) {
+            writer.retain(job.getVolume().getGeneration());
+          }
+        });
   }
 
   private void serveImport(String job, VolumeWriter writer) {
@@ -305,8 +311,7 @@ public final class DataMover {
     try (writer) {
       rollback.ifPresent(
           it -> writer.reportRollback(bytes -> it.report(bytes, view.getSizeBytes())));
-      writer.open(
-          access.getGeneration(), key.map(it -> new VolumeKey(it, AttachmentKeys.origins(view))));
+      writer.resumeOrOpen(view, key.map(it -> new VolumeKey(it, AttachmentKeys.origins(view))));
       action.accept(writer, key);
     } finally {
       watcher.interrupt();

@@ -49,6 +49,38 @@ final class VolumeWriter implements AutoCloseable {
     open(generation, key, CompletableFuture.delayedExecutor(STALL_SECONDS, TimeUnit.SECONDS, loop));
   }
 
+  /** Continues with the coordinator that the last job has retained, if the record names it. */
+  void resumeOrOpen(io.ashlar.control.v1.VolumeView view, Optional<VolumeKey> key) {
+    long generation = view.getMembership().getGeneration();
+    long recorded = view.getMembership().getCoordinator().getInstance();
+    CompletableFuture<Boolean> resumed =
+        CompletableFuture.supplyAsync(
+            () ->
+                coordinators.resume(
+                    volume, generation, recorded, view.getSizeBytes(), new Lifecycle()),
+            loop);
+    if (resumed.join()) {
+      BackupException.await(session);
+    } else {
+      open(generation, key);
+    }
+  }
+
+  /** Flushes, and leaves the coordinator open for the next job. */
+  void retain(long generation) {
+    sink.flush();
+    Session open = session.resultNow();
+    CompletableFuture.runAsync(
+            () -> {
+              if (ended.complete("the job has ended")) {
+                open.coordinator().endSession(open.id());
+                coordinators.retain(volume, open.coordinator(), generation);
+              }
+            },
+            loop)
+        .join();
+  }
+
   /**
    * @param afterTimeout runs a task on the loop once the stall timeout has passed
    */

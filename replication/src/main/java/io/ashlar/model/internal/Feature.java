@@ -144,6 +144,12 @@ public enum Feature {
   /** Each foreground segment names the batch before it, and index pages are salted. */
   LOST_WRITE_DETECTION(6),
 
+  /** Reserve epochs, and snapshot numbers beyond 23 bits. */
+  WIDE_COUNTERS(7),
+
+  /** A standby keeps its coordinator from one increment to the next. */
+  RETAINED_COORDINATORS(7),
+
   /** A node's statistics say how busy its data loops are. */
   LOOP_TIMES(6),
 

@@ -62,7 +62,8 @@ public final class WritePipeline {
 
   private IssueListener listener = NO_LISTENER;
   private IssueListener watcher = NO_LISTENER;
-  private long sequence;
+  private final EpochSequence sequence = new EpochSequence();
+  private final EpochSequence attempts = new EpochSequence();
   private long lastVersion;
   private long watermark;
   private long lastAcknowledged;
@@ -110,15 +111,21 @@ public final class WritePipeline {
 
   /** The version at which a new resync target enters the stream. */
   public long nextVersion() {
-    return Version.of(context.epoch(), sequence + 1);
+    return Version.of(context.epoch(), sequence.last(context.epoch()) + 1);
+  }
+
+  /** Identifies a resync attempt. Later ones are higher, under any coordinator. */
+  @Internal
+  public long takeAttempt() {
+    return attempts.take(context.epoch(), 1);
   }
 
   public boolean nothingIssued() {
-    return sequence == 0;
+    return issuedWrites == 0;
   }
 
   public boolean sequenceExhausted() {
-    return sequence >= Version.SEQUENCE_MAX;
+    return sequence.isExhausted(context.epoch()) || attempts.isExhausted(context.epoch());
   }
 
   public boolean idle() {
@@ -127,7 +134,7 @@ public final class WritePipeline {
 
   /** After convergence all older versions are settled, so the watermark moves to this epoch. */
   public void startServing() {
-    watermark = Math.max(watermark, Version.of(context.epoch(), sequence));
+    watermark = Math.max(watermark, Version.of(context.epoch(), sequence.last(context.epoch())));
     lastVersion = Math.max(lastVersion, watermark);
   }
 
@@ -254,8 +261,7 @@ public final class WritePipeline {
   }
 
   private void issue(WriteOp op) {
-    long first = Version.of(context.epoch(), sequence + 1);
-    sequence += op.versions();
+    long first = sequence.take(context.epoch(), op.versions());
     op.issue(first, codec.encoder(), context.now());
     issuedWrites++;
     lastVersion = op.lastVersion();

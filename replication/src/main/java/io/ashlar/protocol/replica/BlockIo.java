@@ -346,9 +346,8 @@ public final class BlockIo {
 
   /** Whether the address belongs to the volume or to a snapshot that this replica has. */
   boolean hasSnapshot(long address) {
-    int number = Address.snapshot(address);
-    return number == 0
-        || store.snapshots().stream().anyMatch(snapshot -> snapshot.number() == number);
+    return Address.isIn(address, 0)
+        || store.snapshots().stream().anyMatch(it -> Address.isIn(address, it.number()));
   }
 
   private boolean fits(long firstBlock, long blocks) {

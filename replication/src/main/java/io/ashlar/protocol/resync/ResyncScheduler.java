@@ -43,7 +43,6 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
   private final CoordinatorCounters counters;
 
   private Optional<ResyncSession> session = Optional.empty();
-  private int attempts;
   private long notBefore;
 
   public ResyncScheduler(
@@ -135,8 +134,7 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
       boolean wanted = context.sets().awaitsResync(member, timing);
       wanted &= !member.latency().isBackingOff(context.now()) || context.sets().spareReplicas() < 0;
       if (wanted && !context.sets().canAvoid(member)) {
-        attempts++;
-        long attempt = Version.of(context.epoch(), attempts);
+        long attempt = writes.takeAttempt();
         session =
             Optional.of(new ResyncSession(context, writes, snapshots, throttle, member, attempt));
         status.requestPass();

@@ -35,7 +35,8 @@ import java.nio.ByteBuffer;
  *  32   16 tag          DATA: authentication tag, 0 if not encrypted
  *  32    8 from         BAD with bit 0: place it was moved from: page 4, offset in units of 16 bytes 1
  *  32    8 count        other kinds: blocks or extents; PROGRESS: durable version; BATCH: header pages;
- *                       NODE, CHECKPOINT: where its bytes begin in the payload; SNAPSHOT: see SnapshotStep
+ *                       NODE, CHECKPOINT: where its bytes begin in the payload; SNAPSHOT: see SnapshotStep,
+ *                       and in bits 23-30 those of the snapshot's number
  *  40    8 reserved     other kinds: 0
  * </pre>
  *
@@ -118,8 +119,28 @@ public record LogEntry(
 
   public static LogEntry snapshot(int replica, Snapshot snapshot, SnapshotStep step) {
     long address = Address.of(snapshot.number(), 0);
+    int aboveTag = snapshot.number() & ~Address.TAG_MAX;
     return new LogEntry(
-        EntryKind.SNAPSHOT, replica, false, address, step.code(), snapshot.version(), 0, 0);
+        EntryKind.SNAPSHOT,
+        replica,
+        false,
+        address,
+        aboveTag | step.code(),
+        snapshot.version(),
+        0,
+        0);
+  }
+
+  /** Of a SNAPSHOT entry. */
+  @Internal
+  public int snapshotNumber() {
+    return (int) (count & ~Address.TAG_MAX) | snapshot();
+  }
+
+  /** Of a SNAPSHOT entry; null if this build does not know it. */
+  @Internal
+  public SnapshotStep snapshotStep() {
+    return SnapshotStep.ofCode(count & Address.TAG_MAX);
   }
 
   public static LogEntry delete(int replica) {
@@ -173,7 +194,7 @@ public record LogEntry(
     return first + count;
   }
 
-  /** The snapshot whose map this entry changes; 0 for the volume's. */
+  /** The tag of the snapshot whose map this entry changes; 0 for the volume's. */
   public int snapshot() {
     return Address.snapshot(first);
   }

@@ -41,7 +41,7 @@ public final class RepairWrite {
   private static BlockRun addressedToOwner(BlockRun run, BlockLookup located) {
     int snapshot = Address.snapshot(run.firstBlock());
     int its = located.snapshots()[0];
-    if (snapshot == its) {
+    if (Address.isIn(run.firstBlock(), its)) {
       return run;
     }
     check(

@@ -160,8 +160,8 @@ public final class ReplicaContent {
   }
 
   private void applySnapshot(LogEntry entry) {
-    int its = entry.snapshot();
-    SnapshotStep step = SnapshotStep.ofCode(entry.count());
+    int its = entry.snapshotNumber();
+    SnapshotStep step = entry.snapshotStep();
     if (step == SnapshotStep.CREATED) {
       snapshots.add(new Snapshot(its, entry.version()));
     } else if (snapshots.get(its) != null) {

@@ -1,5 +1,6 @@
 package io.ashlar.store.replica;
 
+import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.store.format.LogEntry;
@@ -8,7 +9,9 @@ import io.ashlar.store.map.MapCache;
 import io.ashlar.store.map.VolumeMap;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -42,6 +45,7 @@ public final class SnapshotChain implements Keeper {
   private final MapCache cache;
   private final int replica;
   private final TreeMap<Integer, Layer> all = new TreeMap<>();
+  private final Map<Integer, Layer> byTag = new HashMap<>();
   private boolean keepsTombstones;
 
   SnapshotChain(MapCache cache, int replica) {
@@ -54,9 +58,9 @@ public final class SnapshotChain implements Keeper {
     return all.values();
   }
 
-  /** Null if there is no such snapshot. */
+  /** The snapshot with this {@link Address} tag, or with this number's; null if there is none. */
   Layer get(int number) {
-    return all.get(number);
+    return byTag.get(Address.tag(number));
   }
 
   /** The snapshots that are not deleted, oldest first. */
@@ -97,6 +101,7 @@ public final class SnapshotChain implements Keeper {
         };
     Layer layer = new Layer(snapshot, new VolumeMap(cache, replica, number, older));
     all.put(number, layer);
+    byTag.put(Address.tag(number), layer);
     // While the map is empty, its count is complete without a scan.
     var _ = layer.map.nextUncounted(sharedUpTo(layer));
     return layer.map;
@@ -104,17 +109,20 @@ public final class SnapshotChain implements Keeper {
 
   /** Marks a snapshot as deleted; it receives no more blocks. */
   public void markDeleted(int number) {
-    all.get(number).merging = true;
+    get(number).merging = true;
   }
 
   /** Removes a snapshot and frees its remaining blocks. */
   void remove(int number) {
-    all.remove(number).map.drop();
+    Layer layer = byTag.remove(Address.tag(number));
+    all.remove(layer.snapshot.number());
+    layer.map.drop();
   }
 
   void drop() {
     all.values().forEach(layer -> layer.map.drop());
     all.clear();
+    byTag.clear();
   }
 
   /** The newest undeleted snapshot below this number, or null. */
@@ -201,7 +209,9 @@ public final class SnapshotChain implements Keeper {
    */
   public List<VolumeMap> candidateMaps(LogEntry entry) {
     List<VolumeMap> maps = new ArrayList<>();
-    var older = entry.snapshot() == 0 ? all : all.headMap(entry.snapshot(), false);
+    // The tag of a snapshot that is gone does not tell which ones are older.
+    Layer own = get(entry.snapshot());
+    var older = own == null ? all : all.headMap(own.snapshot.number(), false);
     for (Layer layer : older.descendingMap().values()) {
       if (layer.snapshot.version() >= entry.version()) {
         maps.add(layer.map);
@@ -227,7 +237,7 @@ public final class SnapshotChain implements Keeper {
   /** The snapshot maps to search, in lookup order. */
   List<VolumeMap> from(int number) {
     List<VolumeMap> maps = new ArrayList<>();
-    all.tailMap(number, true).values().forEach(layer -> maps.add(layer.map));
+    all.tailMap(get(number).snapshot.number(), true).values().forEach(layer -> maps.add(layer.map));
     return maps;
   }
 

@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * Turns a desired snapshot list into create and delete entries on one disk. Invariant: snapshots
- * are created in order, and a number is reused only after its merge has finished. Loop thread only.
+ * are created in order, and a tag is reused only after its merge has finished. Loop thread only.
  */
 public final class SnapshotUpdater {
   /** Appends entries after all earlier operations. */

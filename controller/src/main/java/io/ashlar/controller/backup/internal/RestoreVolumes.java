@@ -25,8 +25,10 @@ import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.backup.internal.StandbyCoordinator;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -169,6 +171,9 @@ public record RestoreVolumes(
                 .setVolume(access)
                 .setBlank(applying.blank())
                 .setApplied(restore.applied().map(Restore.Applied::backup).orElse(""))
-                .setNextSection(applying.nextSection()));
+                .setNextSection(applying.nextSection())
+                .setRetainCoordinator(
+                    StandbyCoordinator.isRetained(volume)
+                        && cluster.volumes().allows(Feature.RETAINED_COORDINATORS)));
   }
 }

@@ -9,6 +9,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.Comparison;
+import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -129,6 +130,7 @@ public final class ComparisonScheduler implements AutoCloseable {
         && Comparison.of(record).run().isEmpty()
         && record.membership().inSyncCount() > 1
         && Comparison.isDue(record, cluster.platform().epochMillis())
+        && Counters.allowsBackgroundWork(record)
         && cluster.health().areAllIntact(record)
         && (!record.membership().inUse() || coordinatorNode(record).isPresent());
   }

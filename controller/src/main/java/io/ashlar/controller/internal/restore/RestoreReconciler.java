@@ -31,8 +31,11 @@ import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.backup.internal.StandbyCoordinator;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -151,7 +154,10 @@ public record RestoreReconciler(
     return switch (status.getState()) {
       case RUNNING -> continued(RestoreChanges.with(volume, further), status);
       case UNKNOWN, UNRECOGNIZED -> RestoreChanges.with(volume, further);
-      case DONE -> RestoreChanges.applied(volume, Manifest.parse(status.getManifest()));
+      case DONE ->
+          RestoreChanges.applied(
+              retains() ? StandbyCoordinator.finished(volume) : volume,
+              Manifest.parse(status.getManifest()));
       case INTERRUPTED, FAILED, DAMAGED ->
           RestoreChanges.with(
               RestoreChanges.released(volume),
@@ -252,11 +258,25 @@ public record RestoreReconciler(
 
   private VolumeRecord attached(VolumeRecord volume) {
     cluster.space().fills().requireRestore(volume);
-    return Movers.pick(movers.replicasOf(volume), RestoreChanges.of(volume).attempt().failures())
-        .flatMap(movers::attachmentTo)
-        .map(it -> RestoreChanges.attached(volume, it, volume.id() + "/" + cluster.randomId()))
-        .orElseThrow(
-            () -> new RefusedException(Kind.UNREACHABLE, "no in-sync replica is reachable"));
+    List<NodeId> nodes = movers.replicasOf(volume);
+    int failures = RestoreChanges.of(volume).attempt().failures();
+    Optional<NodeId> open = StandbyCoordinator.nodeOf(volume);
+    Optional<NodeId> node =
+        failures == 0 && open.isPresent() && nodes.contains(open.get())
+            ? open
+            : Movers.pick(nodes, failures);
+    Attachment to =
+        node.flatMap(movers::attachmentTo)
+            .orElseThrow(
+                () -> new RefusedException(Kind.UNREACHABLE, "no in-sync replica is reachable"));
+    String job = volume.id() + "/" + cluster.randomId();
+    return retains()
+        ? StandbyCoordinator.attached(volume, to, job)
+        : RestoreChanges.attached(volume, to, job);
+  }
+
+  private boolean retains() {
+    return cluster.volumes().allows(Feature.RETAINED_COORDINATORS);
   }
 
   private VolumeRecord followed(VolumeRecord volume) {

@@ -13,6 +13,7 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
@@ -267,7 +268,7 @@ public final class RewindReconciler {
       return SnapshotChanges.wanted(cleared, member, false, group, now)
           .withRewind(rewind.saving(member, generation));
     }
-    String name = safetyName(now, SnapshotIds.of(record.id(), record.snapshots().lastNumber() + 1));
+    String name = safetyName(now, SnapshotIds.of(record.id(), Counters.nextSnapshotNumber(record)));
     return SnapshotChanges.wanted(record, name, false, "", now)
         .withRewind(rewind.saving(name, generation));
   }

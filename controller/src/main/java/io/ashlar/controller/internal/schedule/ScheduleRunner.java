@@ -20,6 +20,7 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.model.Membership;
@@ -314,6 +315,7 @@ public final class ScheduleRunner {
     Duration interval = Duration.ofMillis(spec.times().nextMillis(due) - due);
     String name = volumes.size() == 1 ? Backups.nameFor(run, volumes.getFirst()) : run;
     if (spec.target().isEmpty()) {
+      volumes.forEach(Counters::requireBackgroundWork);
       if (volumes.size() == 1 && !runs.hasBegun(name)) {
         VolumeRecord volume = volumes.getFirst();
         requireNoPendingSnapshot(volume, schedule, name);

@@ -14,6 +14,7 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.store.Records.Versioned;
@@ -198,6 +199,7 @@ public final class SnapshotService {
   /** Refuses if the volume cannot take another snapshot now. */
   public static void requirePossible(VolumeRecord record) {
     Exclusion.require(record, Exclusion.Request.SNAPSHOT);
+    Counters.requireSnapshotPossible(record);
     if (record.snapshots().all().size() >= PER_VOLUME_MAX) {
       throw new RefusedException(
           Kind.EXHAUSTED,
@@ -398,10 +400,10 @@ public final class SnapshotService {
         token);
   }
 
-  /** The id, with its number padded to the maximum of seven digits. */
+  /** The id, with its number padded to the maximum of ten digits. */
   private static String sortKey(TakenSnapshot taken) {
     String number = Integer.toString(taken.snapshot().number());
-    return taken.volume().id() + "@" + "0".repeat(7 - number.length()) + number;
+    return taken.volume().id() + "@" + "0".repeat(10 - number.length()) + number;
   }
 
   /**

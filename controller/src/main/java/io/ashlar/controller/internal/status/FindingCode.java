@@ -440,6 +440,11 @@ public enum FindingCode {
       "A volume has fewer in-sync replicas than its failure mode needs, so writes wait.",
       "Bring back or add a node, or relax the failure mode.",
       "troubleshooting.md#a-volume-is-degraded-or-blocked"),
+  VOLUME_COUNTERS_LOW(
+      "A volume has used over half of its epochs or snapshot numbers.",
+      "Back it up, and replace it with a restore of that backup. Delete a standby and create it"
+          + " again.",
+      "troubleshooting.md#a-volume-runs-out-of-epochs"),
   VOLUME_CUT_OFF(
       "A node that uses a volume reaches none of its in-sync replicas.",
       "Repair the storage network; I/O then continues.",

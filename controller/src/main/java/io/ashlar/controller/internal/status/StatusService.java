@@ -141,6 +141,7 @@ public final class StatusService {
     backups.ifPresent(
         it -> findings.addAll(new HistoryFindings(cluster, it, records, name).ofVolumes()));
     findings.addAll(ManifestFindings.of(records, name));
+    findings.addAll(CounterFindings.of(records, name));
     findings.addAll(new DivergenceFindings(cluster, name).forTenant(records));
     findings.addAll(
         OperationFindings.of(
@@ -311,6 +312,7 @@ public final class StatusService {
     all.addAll(
         VolumeFindings.of(volumes, nodes.stream().filter(it -> !it.computeOnly()).count() == 1));
     all.addAll(ManifestFindings.of(records, name));
+    all.addAll(CounterFindings.of(records, name));
     all.addAll(new DivergenceFindings(cluster, name).of(records));
     FillingFindings.ofFileSystems(filling.get(), name).ifPresent(all::add);
     FillingFindings.ofFullFileSystems(records, fullFileSystems.get(), name).ifPresent(all::add);

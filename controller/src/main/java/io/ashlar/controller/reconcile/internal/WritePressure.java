@@ -69,10 +69,10 @@ final class WritePressure {
             || (!member.inSync() && member.lastInSync() == 0)) {
           copying = true;
           ownBytes += sizes.of(member, volume.id()).map(ReplicaSizes.Size::atMostBytes).orElse(0L);
-        } else if (!member.inSync()
-            || RestoreChanges.active(volume).isPresent()
-            || volume.membership().rollback() != 0) {
+        } else if (!member.inSync() || volume.membership().rollback() != 0) {
           copying |= volume.membership().coordinator().isPresent();
+        } else if (RestoreChanges.active(volume).isPresent()) {
+          copying |= volume.membership().inUse();
         } else {
           written |=
               volume.membership().inUse()

@@ -9,6 +9,7 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.internal.StandbyCoordinator;
 import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.env.Clock;
 import io.ashlar.model.CoordinatorRef;
@@ -17,6 +18,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,7 @@ public final class DetachedRepair {
   private final Cluster cluster;
   private final Clock clock;
   private final Duration delay;
+  private final ClosePacer pacer;
 
   private final Map<String, Long> detachedSinceNanos = new ConcurrentHashMap<>();
 
@@ -69,17 +72,29 @@ public final class DetachedRepair {
     this.cluster = cluster;
     this.clock = clock;
     this.delay = delay;
+    this.pacer = new ClosePacer(clock);
   }
 
   /** Whether the volume needs work, now or after the delay. */
   public boolean wanted(VolumeRecord record) {
     boolean detached = record.exists() && record.membership().attachment().isEmpty();
     if (!detached || record.operations().fencing().isPresent()) {
-      forget(record.id());
+      reset(key(record.id()));
       return false;
     }
     detachedSinceNanos.putIfAbsent(key(record.id()), clock.nanos());
-    return needsCoordinator(record) || record.membership().coordinator().isPresent();
+    return needsCoordinator(record)
+        || (record.membership().coordinator().isPresent() && !isRetained(record));
+  }
+
+  /** A standby's coordinator waits for the next increment, which runs beside an in-sync replica. */
+  private boolean isRetained(VolumeRecord record) {
+    NodeId node = StandbyCoordinator.nodeOf(record).orElseThrow();
+    return StandbyCoordinator.isRetained(record)
+        && cluster.volumes().allows(Feature.RETAINED_COORDINATORS)
+        && cluster.nodes().isReachable(node)
+        && record.membership().members().stream()
+            .anyMatch(it -> it.inSync() && it.node().equals(node));
   }
 
   /** The volume is being deleted. */
@@ -89,6 +104,11 @@ public final class DetachedRepair {
 
   /** The record with this key is gone. */
   public void forgetKey(String key) {
+    reset(key);
+    pacer.forget(key);
+  }
+
+  private void reset(String key) {
     detachedSinceNanos.remove(key);
     closing.remove(key);
   }
@@ -140,8 +160,16 @@ public final class DetachedRepair {
     if (left.isPositive() && !urgent) {
       return Step.after(left, "detached a moment ago");
     }
+    boolean needed = needsCoordinator(record);
+    Optional<CoordinatorRef> open = record.membership().coordinator();
+    if (!needed && open.isPresent()) {
+      Duration stays = pacer.admit(key(record.id()), open.get());
+      if (stays.isPositive()) {
+        return Step.after(stays, "its coordinator is needed often, and stays open");
+      }
+    }
     try {
-      if (!needsCoordinator(record) && !hasVanishedCoordinator(record)) {
+      if (!needed && !hasVanishedCoordinator(record)) {
         close(record);
         return Step.after(POLL_INTERVAL, "closing the coordinator that is not needed any more");
       }

@@ -25,6 +25,11 @@ public record Attempt(
   private static final int MESSAGE_CHARS_MAX = 600;
   private static final Duration STUCK_DELAY = Duration.ofMinutes(10);
 
+  /** About nine hours of tries. Each can take four epochs, which must last for a volume's life. */
+  private static final int LASTING_FAILURES = 1000;
+
+  private static final Duration LASTING_DELAY = Duration.ofMinutes(15);
+
   /** No try is planned, and the message stays. */
   public static Attempt ended(String message) {
     return new Attempt("", "", 0, 0, false, shortened(message));
@@ -52,6 +57,9 @@ public record Attempt(
   public Attempt failed(String why, boolean permanent, long nowMillis) {
     boolean givesUp = permanent && failures >= QUICK_RETRIES;
     Duration delay = givesUp ? STUCK_DELAY : Duration.ofSeconds(1L << Math.min(failures, 5));
+    if (failures >= LASTING_FAILURES) {
+      delay = LASTING_DELAY;
+    }
     String text = started() ? "node " + node + ": " + why : why;
     return new Attempt(
         "", "", failures + 1, nowMillis + delay.toMillis(), givesUp, shortened(text));

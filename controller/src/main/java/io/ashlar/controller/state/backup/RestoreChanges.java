@@ -94,6 +94,15 @@ public final class RestoreChanges {
         detached, of(volume).attachedAs(detached.membership().generation() - 1).with(Attempt.NONE));
   }
 
+  /**
+   * Makes the restore {@linkplain #isStale stale}: the volume has changed without its knowledge.
+   */
+  @Internal
+  public static VolumeRecord outdated(VolumeRecord volume) {
+    VolumeRecord released = released(volume);
+    return with(released, of(volume).attachedAs(released.membership().generation() - 2));
+  }
+
   /** Refuses with the {@link #obstacle}, if there is one. */
   public static void requireFinished(VolumeRecord volume) {
     obstacle(volume)

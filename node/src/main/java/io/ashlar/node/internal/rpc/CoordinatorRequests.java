@@ -69,7 +69,7 @@ final class CoordinatorRequests {
   void takeSnapshot(TakeSnapshotRequest request, StreamObserver<TakeSnapshotReply> observer) {
     VolumeId volume = new VolumeId(request.getVolumeId());
     int number = request.getNumber();
-    if (number <= 0 || number > Snapshot.NUMBER_MAX) {
+    if (!Snapshot.isNumber(number)) {
       observer.onError(
           Status.INVALID_ARGUMENT
               .withDescription("no snapshot of " + volume + " can have number " + number)

@@ -21,12 +21,13 @@ import java.util.stream.Stream;
 public final class HistoryNotes {
   private static final String FOLDER = "history/";
   private static final Pattern PATH = Pattern.compile("([-a-z0-9]{1,64})/([a-z][-.a-z0-9]{1,200})");
+  private static final String NUMBER = "([0-9]{1,10})";
   private static final Pattern REWOUND =
-      Pattern.compile("rewound\\.([0-9]{1,18})\\.([0-9]{1,9})\\.([0-9]{1,9})");
+      Pattern.compile("rewound\\.([0-9]{1,18})\\." + NUMBER + "\\." + NUMBER);
   private static final Pattern PROMOTED =
       Pattern.compile("promoted\\.([-a-z0-9]+)\\.(vol-[-a-z0-9]+)");
   private static final Pattern TAKEN_OVER =
-      Pattern.compile("taken\\.([-a-z0-9]+)\\.(vol-[-a-z0-9]+)\\.([0-9]{1,9})");
+      Pattern.compile("taken\\.([-a-z0-9]+)\\.(vol-[-a-z0-9]+)\\." + NUMBER);
 
   /**
    * A standby of the noted volume was promoted with the backup of that snapshot. Unlike a {@link
@@ -53,7 +54,7 @@ public final class HistoryNotes {
 
   public static List<Takeover> takeovers(Collection<String> notes) {
     return matching(TAKEN_OVER, notes)
-        .map(it -> new Takeover(it.group(1), it.group(2), Integer.parseInt(it.group(3))))
+        .map(it -> new Takeover(it.group(1), it.group(2), number(it.group(3))))
         .toList();
   }
 
@@ -63,9 +64,7 @@ public final class HistoryNotes {
         .map(
             it ->
                 new Reversion(
-                    Long.parseLong(it.group(1)),
-                    Integer.parseInt(it.group(2)),
-                    Integer.parseInt(it.group(3))))
+                    Long.parseLong(it.group(1)), number(it.group(2)), number(it.group(3))))
         .filter(it -> it.snapshot() <= it.lastSnapshot())
         .sorted(
             Comparator.comparingInt(Reversion::lastSnapshot).thenComparingLong(Reversion::atMillis))
@@ -74,6 +73,10 @@ public final class HistoryNotes {
 
   public static List<Promotion> promotions(Collection<String> notes) {
     return matching(PROMOTED, notes).map(it -> new Promotion(it.group(1), it.group(2))).toList();
+  }
+
+  private static int number(String digits) {
+    return (int) Math.min(Long.parseLong(digits), Integer.MAX_VALUE);
   }
 
   private static Stream<Matcher> matching(Pattern kind, Collection<String> notes) {
