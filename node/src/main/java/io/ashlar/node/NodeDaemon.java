@@ -131,6 +131,7 @@ final class NodeDaemon implements AutoCloseable {
   @Override
   public void close() {
     LOG.info("event=stopping");
+    engine.pools.router.prepareNodeStop();
     // The kubelet stops this daemon as soon as the volumes are unpublished, and unstages them next.
     if (node.shutdown.isDelayed()) {
       var _ = mounts.local.awaitUnstaged(UNSTAGE_TIMEOUT);

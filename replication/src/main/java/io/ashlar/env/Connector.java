@@ -5,6 +5,9 @@ import io.ashlar.model.internal.Internal;
 
 /** Opens links to the replication servers of nodes. Loop thread only. */
 public interface Connector<M> {
+  /** The reason in {@code closed} if the node's kernel has refused the connection. */
+  @Internal String REFUSED = "connection refused";
+
   /** The handler hears {@code opened} or {@code closed} later, never inside this call. */
   void connect(NodeId node, Link.Handler<M> handler);
 

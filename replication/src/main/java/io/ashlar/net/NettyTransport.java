@@ -5,6 +5,7 @@ import io.ashlar.env.Connector;
 import io.ashlar.env.Link;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Internal;
+import io.ashlar.net.internal.LinkProbe;
 import io.ashlar.net.internal.ReplicaGate;
 import io.ashlar.tls.Tls;
 import io.ashlar.wire.Message;
@@ -119,7 +120,10 @@ public final class NettyTransport implements Connector<Message> {
             .addListener(
                 done -> {
                   if (!done.isSuccess()) {
-                    String reason = String.valueOf(done.cause().getMessage());
+                    String reason =
+                        LinkProbe.isRefusal(done.cause())
+                            ? REFUSED
+                            : String.valueOf(done.cause().getMessage());
                     Bugs.guarded("link", () -> handler.closed(null, reason)).run();
                   }
                 });

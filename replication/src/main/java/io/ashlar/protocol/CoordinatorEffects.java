@@ -60,6 +60,12 @@ public interface CoordinatorEffects {
     return BulkBudget.NONE;
   }
 
+  /** Whether this node's daemon is about to stop. */
+  @Internal
+  default boolean isNodeStopping() {
+    return false;
+  }
+
   /** The cluster feature level in force. */
   default int featureLevel() {
     return FeatureLevel.FIRST;

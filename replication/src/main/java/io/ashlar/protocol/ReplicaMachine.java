@@ -7,6 +7,7 @@ import io.ashlar.env.Link;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.internal.CloneLink;
 import io.ashlar.model.internal.Internal;
+import io.ashlar.protocol.internal.StopNotice;
 import io.ashlar.protocol.replica.BlockIo;
 import io.ashlar.protocol.replica.EpochGuard;
 import io.ashlar.protocol.replica.LeaseGrantor;
@@ -175,6 +176,12 @@ public final class ReplicaMachine {
    */
   public Optional<ReplicaSession> accept(Link<Message> link, Message first) {
     return sessions.accept(link, first);
+  }
+
+  /** Precedes {@link #shutDown} in a graceful exit, so that no coordinator waits for a timeout. */
+  @Internal
+  public void announceStop() {
+    sessions.sendToCoordinators(StopNotice.MESSAGE);
   }
 
   /** Closes all connections, because the process is exiting or the replica is being deleted. */

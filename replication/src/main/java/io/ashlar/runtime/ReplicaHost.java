@@ -12,6 +12,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.CloneLink;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.ReplicaEffects;
 import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.protocol.ReplicaSession;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -64,6 +66,10 @@ public final class ReplicaHost {
   private final ForwardingServers forwarding;
 
   private final IntSupplier featureLevel;
+
+  /** Shared by the node's hosts. */
+  private final AtomicBoolean nodeStopping;
+
   private boolean stopped;
 
   /** For other threads. That of the replica which was opened last. */
@@ -101,6 +107,7 @@ public final class ReplicaHost {
     this.featureLevel = featureLevel;
     this.hosts = hosts;
     this.forwarding = hosts.isEmpty() ? new ForwardingServers() : hosts.getFirst().forwarding;
+    this.nodeStopping = hosts.isEmpty() ? new AtomicBoolean() : hosts.getFirst().nodeStopping;
     this.ports = ports;
     this.engine = engine;
     this.clones = new PoolClones(ports, machines, stores);
@@ -516,10 +523,24 @@ public final class ReplicaHost {
     }
   }
 
+  /**
+   * From now on this node's coordinators wait out the timeout of a peer that stops, so that a
+   * shutdown of the whole cluster evicts no replica. Any thread.
+   */
+  @Internal
+  public void prepareNodeStop() {
+    nodeStopping.set(true);
+  }
+
+  boolean isNodeStopping() {
+    return nodeStopping.get();
+  }
+
   /** The process stops: links end, and no new one is served. */
   public void stop() {
     stopped = true;
     clones.stop();
+    machines.values().forEach(ReplicaMachine::announceStop);
     machines.values().forEach(machine -> machine.shutDown("the node stops"));
   }
 

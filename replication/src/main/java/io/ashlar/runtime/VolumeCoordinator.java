@@ -241,6 +241,11 @@ public final class VolumeCoordinator implements BlockDevice {
     }
 
     @Override
+    public boolean isNodeStopping() {
+      return replicas.isNodeStopping();
+    }
+
+    @Override
     public int featureLevel() {
       return replicas.featureLevel();
     }

@@ -57,6 +57,7 @@ final class ScriptedCluster implements CoordinatorEffects {
   private final Deque<Runnable> events = new ArrayDeque<>();
   private final Deque<Runnable> beside = new ArrayDeque<>();
   boolean mayEnd;
+  boolean nodeIsStopping;
   private Optional<PeerAdvice> advice = Optional.of(PeerAdvice.NONE);
   private FailureMode mode = FailureMode.ALWAYSON;
   private VolumeView record;
@@ -173,6 +174,11 @@ final class ScriptedCluster implements CoordinatorEffects {
       beside.poll().run();
     }
     settle();
+  }
+
+  @Override
+  public boolean isNodeStopping() {
+    return nodeIsStopping;
   }
 
   void later(Runnable event) {

@@ -4,9 +4,11 @@ import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Payload;
 import io.ashlar.block.Runs;
+import io.ashlar.env.Connector;
 import io.ashlar.env.Link;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
+import io.ashlar.protocol.internal.StopNotice;
 import io.ashlar.protocol.internal.SyncCoverage;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.BeginAttempt;
@@ -54,6 +56,7 @@ final class ScriptedMember {
   private final List<Message> keptBack = new ArrayList<>();
   private Predicate<Message> keepsBack = message -> false;
   private boolean unreachable;
+  private boolean refuses;
   private long lost = -1;
   private long mapped = -1;
   private Link.Handler<Message> handler;
@@ -119,7 +122,21 @@ final class ScriptedMember {
     }
   }
 
+  /** Its daemon ends, and its kernel refuses connections. */
+  void crash() {
+    refuses = true;
+    disappear();
+  }
+
+  void stopInOrder() {
+    refuses = true;
+    unreachable = true;
+    link.closed = true;
+    handler.received(link, StopNotice.MESSAGE);
+  }
+
   void reappear() {
+    refuses = false;
     unreachable = false;
   }
 
@@ -138,7 +155,7 @@ final class ScriptedMember {
 
   void connected(Link.Handler<Message> its) {
     if (unreachable) {
-      its.closed(null, "unreachable");
+      its.closed(null, refuses ? Connector.REFUSED : "unreachable");
       return;
     }
     handler = its;

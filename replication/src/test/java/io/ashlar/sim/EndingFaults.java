@@ -306,8 +306,13 @@ final class EndingFaults {
   void switchedOffInOrder(SimRng rng) {
     cluster.loadFor(rng.between(0, SimCluster.SECOND));
     cluster.note("all machines are switched off in order");
+    int inSync = cluster.records().view().membership().inSyncCount();
     cluster.nodes().forEach(node -> node.stop(node::powerLoss));
     cluster.await("off", () -> cluster.nodes().stream().noneMatch(SimNode::up));
+    if (cluster.records().view().membership().inSyncCount() < inSync
+        && !cluster.options().tight()) {
+      throw new SimFailure("a shutdown of all machines evicted a replica: " + cluster.describe());
+    }
     cluster.nodes().forEach(SimNode::start);
     for (Member member : cluster.records().view().membership().members()) {
       boolean clean =

@@ -27,12 +27,17 @@ record SimMissingReplica(SimCluster cluster, SimRng rng) {
     SimNode away = cluster.node(missing.node());
     List<SimNode> dark = cluster.nodes().stream().filter(node -> node != away).toList();
     cluster.note("power loss of all; " + away.id() + " stays away");
+    dark.forEach(SimNode::powerLoss);
+    if (rng.oneIn(2)) { // it outlasts the others, and syncs writes that they have lost
+      cluster.records().out(true);
+      cluster.events().runUntil(cluster.events().now() + rng.between(0, 12 * SimCluster.SECOND));
+      cluster.records().out(false);
+    }
     if (rng.oneIn(2)) {
       away.kill();
     } else {
       away.powerLoss();
     }
-    dark.forEach(SimNode::powerLoss);
     dark.forEach(SimNode::start);
 
     cluster.await("waiting or serving", () -> isWaiting(consumer) || cluster.serving().isPresent());

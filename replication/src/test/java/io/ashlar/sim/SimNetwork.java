@@ -185,16 +185,15 @@ public final class SimNetwork {
     events.after(
         delay(),
         () -> {
-          boolean reachable =
-              to != null
-                  && to.id().equals(toId)
-                  && to.up()
-                  && !isCut(from.id(), toId)
-                  && !isCut(toId, from.id());
-          if (reachable) {
+          boolean exists = to != null && to.id().equals(toId);
+          boolean cut = isCut(from.id(), toId) || isCut(toId, from.id());
+          if (exists && to.up() && !cut) {
             open(from, loop, fromLife, to, handler);
           } else {
-            loop.run(() -> handler.closed(null, "unreachable"));
+            // Between some nodes, what cuts the link is a firewall that rejects.
+            boolean rejects = (from.id().hashCode() + toId.hashCode()) % 3 == 0;
+            boolean refused = cut ? rejects : exists && to.refusesConnections();
+            loop.run(() -> handler.closed(null, refused ? Connector.REFUSED : "unreachable"));
           }
         });
   }

@@ -40,6 +40,7 @@ public final class SimNode {
   private long life;
   private int boots;
   private boolean up;
+  private boolean powered;
   private boolean paused;
   private final Deque<Runnable> keptBack = new ArrayDeque<>();
   private boolean cutFromStore;
@@ -278,6 +279,7 @@ public final class SimNode {
 
   /** The process ends in order, in its own time. */
   void stop(Runnable ended) {
+    replicas.prepareNodeStop();
     replicas.stop();
     replicas.park(
         () ->
@@ -293,6 +295,7 @@ public final class SimNode {
 
   private void end() {
     up = false;
+    powered = true;
     life++;
     keptBack.clear();
     client().ifPresent(SimClient::deviceGone);
@@ -302,10 +305,16 @@ public final class SimNode {
     cluster.network().nodeDied(this);
   }
 
+  /** Whether its kernel refuses connections, because only the process is gone. */
+  boolean refusesConnections() {
+    return !up && powered;
+  }
+
   /** The host loses power: the process ends, and what was not synced may be gone. */
   void powerLoss() {
     disks.losePower();
     end();
+    powered = false;
     unanswered = List.of();
     deviceGeneration = 0;
     boots++;

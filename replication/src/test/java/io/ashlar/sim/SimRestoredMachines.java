@@ -125,10 +125,11 @@ final class SimRestoredMachines {
         && rng.oneIn(2)) {
       snapshots.takeOneMore();
     }
-    if (rng.oneIn(3)) { // the newest epoch has no write
+    if (rng.oneIn(2)) { // the newest epoch has no write
       detach();
       operator.attachAgain();
       cluster.await("attached again", cluster::allWell);
+      pass(rng.between(0, 12 * SECOND)); // the replicas store that epoch's watermark
     }
   }
 

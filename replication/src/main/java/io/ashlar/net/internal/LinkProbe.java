@@ -76,7 +76,7 @@ public final class LinkProbe {
             done -> {
               if (!done.isSuccess()) {
                 result.complete(
-                    ProbeResult.of(isReset(done.cause()) ? Kind.REFUSED : Kind.TIMED_OUT));
+                    ProbeResult.of(isRefusal(done.cause()) ? Kind.REFUSED : Kind.TIMED_OUT));
                 return;
               }
               var _ =
@@ -93,7 +93,8 @@ public final class LinkProbe {
     return result;
   }
 
-  private static boolean isReset(Throwable failure) {
+  /** Whether the peer's kernel has refused the connection. */
+  public static boolean isRefusal(Throwable failure) {
     return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
   }
 

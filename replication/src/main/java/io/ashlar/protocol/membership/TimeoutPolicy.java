@@ -7,6 +7,7 @@ import io.ashlar.protocol.internal.Demand;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.state.CoordinatorContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -27,6 +28,9 @@ final class TimeoutPolicy {
 
   /** When the last of them stopped responding. */
   private long failedAt;
+
+  /** The remaining members must have responded since then. */
+  private long confirmAfter;
 
   /** When a member last returned; the others may be just behind it. */
   private long recoveredAt = Long.MIN_VALUE;
@@ -53,6 +57,12 @@ final class TimeoutPolicy {
         failedAt = Math.max(failedAt, since);
       }
     }
+    confirmAfter = failedAt + timing.memberTimeout() / 2;
+    for (MemberLink member : knownDown(inSync & ~timedOut)) {
+      timedOut |= member.bit();
+      failedAt = Math.max(failedAt, downSince(member));
+      confirmAfter = Math.max(confirmAfter, downSince(member));
+    }
     if ((timedOutMask & inSync & ~timedOut) != 0) {
       recoveredAt = now;
     }
@@ -66,6 +76,44 @@ final class TimeoutPolicy {
     } else {
       contact.stop();
     }
+  }
+
+  /** Those of these members whose timeout need not be waited out. */
+  private List<MemberLink> knownDown(long mask) {
+    long down = 0;
+    for (MemberLink member : context.members().all()) {
+      if (!member.isWelcomed() && downSince(member) >= 0) {
+        down |= member.bit() & mask;
+      }
+    }
+    if (down == 0 || context.members().isLocalNodeStopping()) {
+      return List.of();
+    }
+    List<MemberLink> members = context.members().of(down);
+    boolean certain = members.stream().allMatch(this::isCertainlyDown);
+    return certain || nodesOf(mask & ~down) > 1 ? members : List.of();
+  }
+
+  /** -1 unless there is better evidence than silence. */
+  private long downSince(MemberLink member) {
+    return isReportedDown(member) ? member.unheardSince() : member.absentSince();
+  }
+
+  /**
+   * A failover follows the controller's own timeout, so the new coordinator only gives the node the
+   * time to accept a connection.
+   */
+  private boolean isReportedDown(MemberLink member) {
+    return !context.status().hasServed()
+        && member.unheardSince() >= 0
+        && context.now() - member.unheardSince() >= timing.memberTimeout() / 8
+        && isFaulty(member.member().node())
+        && !isFaulty(context.members().localNode());
+  }
+
+  /** A refused connection is not enough, because a firewall can refuse it too. */
+  private boolean isCertainlyDown(MemberLink member) {
+    return member.hasAnnouncedStop(context.now()) || isReportedDown(member);
   }
 
   long timedOutMask() {
@@ -100,7 +148,7 @@ final class TimeoutPolicy {
   /** Otherwise staggered failures could shrink the set to a replica that is down too. */
   private boolean isEvidenceFresh(long rest) {
     long oldest = context.now() - timing.memberTimeout();
-    long since = Math.max(oldest, failedAt + timing.memberTimeout() / 2);
+    long since = Math.max(oldest, confirmAfter);
     return recoveredAt <= oldest
         && context.members().of(rest).stream().allMatch(member -> member.respondedSince(since));
   }
@@ -118,7 +166,8 @@ final class TimeoutPolicy {
   /** No link can be the cause. */
   private boolean isAtFaultItself(MemberLink member) {
     return member.member().node().equals(context.members().localNode())
-        || member.hasHungDisk(context.now(), timing);
+        || member.hasHungDisk(context.now(), timing)
+        || isCertainlyDown(member);
   }
 
   /** Controllers up to 0.4.0 give no advice, and replace a replica only after its eviction. */

@@ -2,6 +2,7 @@ package io.ashlar.protocol.peer;
 
 import io.ashlar.env.Link;
 import io.ashlar.model.Member;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.internal.DiskProgress;
 import io.ashlar.protocol.internal.LinkTiming;
@@ -29,6 +30,7 @@ public final class MemberLink {
   private final DiskProgress disks = new DiskProgress();
   private final SpaceCredit credit = new SpaceCredit(lease);
   private final SlowReplicaDetector latency = new SlowReplicaDetector();
+  final Absence absence = new Absence();
   final FlushNotices flushNotices = new FlushNotices();
   private Member member;
 
@@ -142,6 +144,7 @@ public final class MemberLink {
 
   void welcomed(Welcome welcome, long now) {
     welcomed = true;
+    absence.end();
     refusal = null;
     refusedAt = Long.MIN_VALUE;
     promise = welcome.promise();
@@ -289,6 +292,27 @@ public final class MemberLink {
     }
     long since = stalledSince(now);
     return timedOut(since, now, timing) ? since : -1;
+  }
+
+  /** When it announced its stop, or its port began to refuse connections; otherwise -1. */
+  @Internal
+  public long absentSince() {
+    return absence.since();
+  }
+
+  /** Unlike a refused connection, a stop notice cannot come from a firewall. */
+  @Internal
+  public boolean hasAnnouncedStop(long now) {
+    return absence.isAnnounced(now);
+  }
+
+  /**
+   * Since when it has been unreachable, if it has never responded to this coordinator; otherwise
+   * -1.
+   */
+  @Internal
+  public long unheardSince() {
+    return health.startId() == 0 && connection > 0 ? unreachableSince : -1;
   }
 
   /** Whether half of its timeout has passed. */

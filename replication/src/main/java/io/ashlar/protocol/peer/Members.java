@@ -2,6 +2,7 @@ package io.ashlar.protocol.peer;
 
 import static io.ashlar.model.Invariants.check;
 
+import io.ashlar.env.Connector;
 import io.ashlar.env.Link;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
@@ -15,6 +16,7 @@ import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.internal.StopNotice;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Done;
 import io.ashlar.wire.Message.Fenced;
@@ -131,6 +133,12 @@ public final class Members {
   /** Whether every node understands the messages of this feature level. */
   public boolean allSupport(int featureLevel) {
     return effects.featureLevel() >= featureLevel;
+  }
+
+  /** Whether this node's daemon is about to stop. */
+  @Internal
+  public boolean isLocalNodeStopping() {
+    return effects.isNodeStopping();
   }
 
   public long nextRequest() {
@@ -371,6 +379,11 @@ public final class Members {
           member.welcomed(welcome, now);
           listener.memberWelcomed(member, before != 0 && before != welcome.startId(), now);
         }
+        case Refused refused when refused.equals(StopNotice.MESSAGE) -> {
+          absent(now, /* byNotice= */ true);
+          link.close();
+          lost(now);
+        }
         case Refused refused when !member.isWelcomed() -> {
           member.refused(now, timing);
           if (member.isNewRefusal(refused)) {
@@ -398,8 +411,21 @@ public final class Members {
     public void closed(Link<Message> link, String reason) {
       if (current()) {
         long now = listener.now();
+        // At a takeover, a daemon that refuses is probably just starting.
+        if (reason.equals(Connector.REFUSED) && member.health().startId() != 0) {
+          absent(now, /* byNotice= */ false);
+        }
         lost(now);
         listener.onActivity(now);
+      }
+    }
+
+    /** An eviction needs a response from each of the others, so they get a heartbeat at once. */
+    private void absent(long now, boolean byNotice) {
+      if (member.absence.begin(now, byNotice)) {
+        for (MemberLink other : all) {
+          other.lease().renewEarly();
+        }
       }
     }
 

@@ -3,6 +3,7 @@ package io.ashlar.protocol.replica;
 import io.ashlar.env.Link;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.wire.Message;
@@ -86,6 +87,11 @@ public final class SessionTable {
   void endSessions(Predicate<ReplicaSession> which) {
     sessions.stream().filter(which).forEach(ReplicaSession::endAndClose);
     sessions.removeIf(ReplicaSession::ended);
+  }
+
+  @Internal
+  public void sendToCoordinators(Message message) {
+    sessions.stream().filter(it -> it.from() != null).forEach(it -> it.send(message));
   }
 
   public void endAll() {

@@ -9,7 +9,6 @@ import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.compat.Release;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -57,7 +56,8 @@ final class StaggeredPowerLossTest {
 
     cluster.act("start", "controller");
     cluster.act("start", "node1");
-    Waits.await(() -> cluster.get("/status").toString().contains("2 volumes wait for node"));
+    var _ = cluster.exports("node1");
+    cluster.awaitText("/status", "2 volumes wait for node");
     cluster.ashlar("volume stop-waiting --all --yes");
     CsiVolume pair = volumes.getFirst();
     pair.mount("node1");
