@@ -24,6 +24,15 @@ public final class NodeLossDetector {
   /** One and a half of the kubelet's default renewal intervals. */
   static final Duration OBSERVATION_TIME = Duration.ofSeconds(15);
 
+  /** The kubelet renews its lease after a quarter of this. */
+  private static final long DEFAULT_LEASE_SECONDS = 40;
+
+  /** Enough where the peers' probes confirm the loss. */
+  private static final Duration MISSED_RENEWAL = Duration.ofSeconds(12);
+
+  /** Twice the pause that must move no pod. */
+  private static final Duration FAST_FAILOVER_AFTER = Duration.ofSeconds(6);
+
   /** Nodes return one by one from a common outage; the last ones are not lost. */
   static final Duration MASS_FAILURE_HOLD = Duration.ofSeconds(45);
 
@@ -102,10 +111,8 @@ public final class NodeLossDetector {
   }
 
   private Optional<NodeLoss> verdict(NodeId node, Suspicion suspicion) {
-    if (clock.nanos() - suspicion.sinceNanos() < OBSERVATION_TIME.toNanos()) {
-      return Optional.empty();
-    }
-    if (machines.read(node).filter(Machine::ready).isEmpty()) {
+    boolean observed = clock.nanos() - suspicion.sinceNanos() >= OBSERVATION_TIME.toNanos();
+    if (observed && machines.read(node).filter(Machine::ready).isEmpty()) {
       return Optional.of(NodeLoss.NOT_READY);
     }
     boolean kubeletLives =
@@ -113,14 +120,34 @@ public final class NodeLossDetector {
     if (kubeletLives && nodes.connectivity().dropsProbes(node)) {
       return Optional.of(NodeLoss.CUT_OFF);
     }
-    // The kubelet renews after a quarter of the duration.
-    long unchangedNanos = clock.nanos() - suspicion.leaseSinceNanos();
-    return suspicion
-        .lease()
-        .filter(
-            lease ->
-                unchangedNanos
-                    >= Math.max(OBSERVATION_TIME.toNanos(), lease.duration().toNanos() * 3 / 8))
-        .map(_ -> NodeLoss.LEASE_STALE);
+    if (isLeaseOlder(suspicion, MISSED_RENEWAL) && nodes.connectivity().dropsProbes(node)) {
+      return Optional.of(NodeLoss.SILENT);
+    }
+    if (isLeaseOlder(suspicion, OBSERVATION_TIME) || hasVanished(node, suspicion)) {
+      return Optional.of(NodeLoss.LEASE_STALE);
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * @param age for the default lease; a longer one is renewed as much less often
+   */
+  private boolean isLeaseOlder(Suspicion suspicion, Duration age) {
+    if (suspicion.lease().isEmpty()) {
+      return false;
+    }
+    long seconds = Math.max(DEFAULT_LEASE_SECONDS, suspicion.lease().get().duration().toSeconds());
+    return clock.nanos() - suspicion.leaseSinceNanos()
+        >= age.toNanos() / DEFAULT_LEASE_SECONDS * seconds;
+  }
+
+  /** A daemon that restarts or is overloaded leaves its kernel to respond to the probes. */
+  private boolean hasVanished(NodeId node, Suspicion suspicion) {
+    boolean renewed = suspicion.leaseSinceNanos() != suspicion.sinceNanos();
+    return !renewed
+        && suspicion.lease().isPresent()
+        && clock.nanos() - suspicion.sinceNanos()
+            >= FAST_FAILOVER_AFTER.minus(SUSPECT_AFTER).toNanos()
+        && nodes.connectivity().hasJustDroppedProbes(node);
   }
 }

@@ -62,6 +62,14 @@ final class ModelKubernetes
   /** Controllers read it at their start. */
   Optional<ModelPoolClaims> poolClaims = Optional.empty();
 
+  /**
+   * How long a dead node stays Ready. Unless it is set, the nodes do not probe dead peers either.
+   */
+  Duration notReadyAfter = Duration.ZERO;
+
+  /** The label of every claim's pod. */
+  Workload.Fencing fencing = Workload.Fencing.DEFAULT;
+
   private final World world;
 
   ModelKubernetes(World world) {
@@ -102,7 +110,9 @@ final class ModelKubernetes
         .map(
             node ->
                 new Machine(
-                    node.up,
+                    node.up
+                        || node.hostSurvives
+                        || world.loop.since(node.stoppedAtNanos).compareTo(notReadyAfter) < 0,
                     cordoned.contains(id),
                     true,
                     quarantined.contains(id),
@@ -123,7 +133,10 @@ final class ModelKubernetes
         .map(
             it ->
                 new NodeLease(
-                    it.ready() ? Long.toString(world.loop.now()) : "", Duration.ofSeconds(40)));
+                    world.nodes.get(node).up || world.nodes.get(node).hostSurvives
+                        ? Long.toString(world.loop.now())
+                        : "",
+                    Duration.ofSeconds(40)));
   }
 
   @Override
@@ -155,7 +168,7 @@ final class ModelKubernetes
                     Set.of(claim.volume.id),
                     true,
                     false,
-                    Workload.Fencing.DEFAULT,
+                    fencing,
                     false))
         .toList();
   }

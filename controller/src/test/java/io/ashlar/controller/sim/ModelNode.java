@@ -45,6 +45,10 @@ final class ModelNode {
   boolean catalogIsFull;
   boolean up;
   boolean overMemoryBudget;
+  long stoppedAtNanos;
+
+  /** While it is down: only its daemon is, so its kubelet and its kernel respond. */
+  boolean hostSurvives;
 
   /** Its link to the storage network; heartbeats and the controllers' requests do not need it. */
   boolean linkUp = true;
@@ -155,6 +159,7 @@ final class ModelNode {
   }
 
   void stop() {
+    stoppedAtNanos = up ? world.loop.now() : stoppedAtNanos;
     up = false;
     flushed.clear();
     coordinators.clear();
@@ -320,6 +325,9 @@ final class ModelNode {
   private NetworkReport probePeers() {
     NetworkReport.Builder report = NetworkReport.newBuilder();
     for (ModelNode peer : world.nodes.values()) {
+      if (!peer.up && world.kubernetes.notReadyAfter.isPositive()) {
+        report.addLinks(LinkMapping.message(peer.id.value(), peer.probedWhileDown()));
+      }
       if (!peer.up || peer == this) {
         continue;
       }
@@ -333,6 +341,13 @@ final class ModelNode {
       }
     }
     return report.build();
+  }
+
+  /** The first probe times out within four seconds, and the fourth marks the link as down. */
+  private LinkQuality probedWhileDown() {
+    long seconds = world.loop.since(stoppedAtNanos).toSeconds();
+    boolean timedOut = !hostSurvives && seconds >= 4;
+    return new LinkQuality(seconds < 10, 0, 0, timedOut ? List.of(0) : List.of(), 0, false);
   }
 
   RegisterRequest registration(List<Pool> reports) {

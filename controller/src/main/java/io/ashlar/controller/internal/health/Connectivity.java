@@ -33,6 +33,9 @@ public final class Connectivity {
   /** How long links must block a volume before it moves. Nodes notice a common fault one by one. */
   public static final Duration OBSERVATION_TIME = Duration.ofSeconds(15);
 
+  /** Nodes probe every two seconds. */
+  private static final Duration LATEST_PROBE_AGE = Duration.ofSeconds(2);
+
   private static final Duration VIEW_AGE_MAX = Duration.ofSeconds(1);
 
   /**
@@ -105,13 +108,23 @@ public final class Connectivity {
    * would be refused.
    */
   public boolean dropsProbes(NodeId node) {
+    return severalReport(node, link -> !link.reachable() && timedOutWithin(link, SETTLE_TIME));
+  }
+
+  /** Like {@link #dropsProbes}, but by the latest probes alone. */
+  public boolean hasJustDroppedProbes(NodeId node) {
+    return severalReport(node, link -> timedOutWithin(link, LATEST_PROBE_AGE));
+  }
+
+  private static boolean timedOutWithin(LinkQuality link, Duration age) {
+    return !link.since(age.toSeconds()).outageAges().isEmpty();
+  }
+
+  private boolean severalReport(NodeId node, Predicate<LinkQuality> which) {
     return reports.entrySet().stream()
             .filter(it -> alive.test(it.getKey()) && it.getValue().report.reachesPeer)
             .flatMap(it -> Stream.ofNullable(it.getValue().report.links.get(node)))
-            .filter(
-                link ->
-                    !link.reachable()
-                        && !link.since(SETTLE_TIME.toSeconds()).outageAges().isEmpty())
+            .filter(which)
             .count()
         > 1;
   }
