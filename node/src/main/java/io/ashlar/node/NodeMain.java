@@ -9,6 +9,7 @@ import io.ashlar.node.disk.DiskOrdersDamagedException;
 import io.ashlar.node.disk.NoDeviceException;
 import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.disk.RosterDamagedException;
+import io.ashlar.node.internal.network.ListenAddress;
 import io.ashlar.store.StoreOpenException;
 import io.ashlar.tls.Tls;
 import java.io.IOException;
@@ -18,7 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
-/** Entry point of the node daemon. Exit codes: 0 ended, 1 could not start, 2 wrong usage. */
+/**
+ * Entry point of the node daemon. Exit codes: 0 ended, 1 could not start, 2 wrong usage, 99 the
+ * machine lacks a listen address.
+ */
 public final class NodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
 
@@ -48,8 +52,7 @@ public final class NodeMain {
       if (CommandLine.printHelpIfRequested(commandLine.getParseResult())) {
         return 0;
       }
-      serve(options.config());
-      return 0;
+      return serveIfAddressesExist(options.config());
     } catch (CommandLine.ParameterException wrong) {
       LOG.error("wrong usage: {} (--help lists the options)", wrong.getMessage());
       return 2;
@@ -75,6 +78,21 @@ public final class NodeMain {
           Remedies.explain(broken),
           broken);
       return 1;
+    }
+  }
+
+  /** Checked only after a failure, because a kernel may allow binding to a foreign address. */
+  private static int serveIfAddressesExist(NodeConfig config)
+      throws IOException, InterruptedException {
+    try {
+      serve(config);
+      return 0;
+    } catch (IOException | RuntimeException failed) {
+      if (!ListenAddress.isForeign(config.agentListen())) {
+        throw failed;
+      }
+      LOG.error("the node daemon cannot start: {}", ListenAddress.explain(config.agentListen()));
+      return ListenAddress.EXIT_CODE;
     }
   }
 

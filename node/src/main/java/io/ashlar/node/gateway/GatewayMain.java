@@ -4,6 +4,7 @@ import io.ashlar.control.HostPort;
 import io.ashlar.guard.RareLog;
 import io.ashlar.model.NodeId;
 import io.ashlar.node.disk.Remedies;
+import io.ashlar.node.internal.network.ListenAddress;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -28,6 +29,11 @@ public final class GatewayMain implements Callable<Integer> {
   private static final Logger log = LoggerFactory.getLogger(GatewayMain.class);
   private static final RareLog rare = new RareLog(log);
   private static final Duration INTERVAL = Duration.ofMillis(250);
+
+  /** It has no probe, so it stops by itself once the machine has lacked its address for 20 s. */
+  private static final int ADDRESS_CHECKS = 4;
+
+  private static final int STEPS_PER_ADDRESS_CHECK = 20;
 
   @Option(names = "--node-id", required = true, description = "As for the node daemon.")
   private NodeId node;
@@ -83,6 +89,10 @@ public final class GatewayMain implements Callable<Integer> {
     } catch (IOException failed) {
       log.error("the NFS gateway cannot start: {}", Remedies.explain(failed));
     }
+    if (ListenAddress.isForeign(listen)) {
+      log.error("the NFS gateway stops: {}", ListenAddress.explain(listen));
+      return ListenAddress.EXIT_CODE;
+    }
     return 1;
   }
 
@@ -97,7 +107,12 @@ public final class GatewayMain implements Callable<Integer> {
       gateway.listen();
       FileLock lock = lockFile.lock();
       log.info("event=ready node={} address={}", node, listen);
-      while (lock.isValid()) {
+      boolean hadAddress = !ListenAddress.isForeign(listen);
+      int checksWithoutAddress = 0;
+      for (long step = 1; lock.isValid() && checksWithoutAddress < ADDRESS_CHECKS; step++) {
+        if (hadAddress && step % STEPS_PER_ADDRESS_CHECK == 0) {
+          checksWithoutAddress = ListenAddress.isForeign(listen) ? checksWithoutAddress + 1 : 0;
+        }
         try {
           gateway.step();
           if (certificate.isPresent()) {
