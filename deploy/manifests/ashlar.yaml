@@ -2366,6 +2366,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - {name: HTTP2_READ_IDLE_TIMEOUT_SECONDS, value: "2"}
+            - {name: HTTP2_PING_TIMEOUT_SECONDS, value: "5"}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -2392,6 +2394,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - {name: HTTP2_READ_IDLE_TIMEOUT_SECONDS, value: "2"}
+            - {name: HTTP2_PING_TIMEOUT_SECONDS, value: "5"}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -2419,6 +2423,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - {name: HTTP2_READ_IDLE_TIMEOUT_SECONDS, value: "2"}
+            - {name: HTTP2_PING_TIMEOUT_SECONDS, value: "5"}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -129,6 +129,9 @@ securityContext:
       valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
     - name: POD_NAME
       valueFrom: {fieldRef: {fieldPath: metadata.name}}
+    {{- /* By default, client-go keeps a connection to a dead API server for 45 s. */}}
+    - {name: HTTP2_READ_IDLE_TIMEOUT_SECONDS, value: "2"}
+    - {name: HTTP2_PING_TIMEOUT_SECONDS, value: "5"}
   {{- include "ashlar.unprivileged" . | nindent 2 }}
   resources: {{- toYaml .root.Values.sidecars.resources | nindent 4 }}
   volumeMounts:

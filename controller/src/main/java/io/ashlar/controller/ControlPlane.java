@@ -98,6 +98,8 @@ final class ControlPlane {
   /** Where nodes find all controllers; empty if there is only this one. */
   final Supplier<List<String>> controllers;
 
+  private final Optional<Controllers> presence;
+
   private final ControllerConfig config;
   private final Platform platform;
   private final Parts parts;
@@ -159,7 +161,8 @@ final class ControlPlane {
     tasks = new PeriodicTasks(cluster, backend, stats, config.automation());
     logTails = new LogTailEvents(new Events(Optional.of(tasks.eventLog())));
     startObserving();
-    controllers = startPresence();
+    presence = startPresence();
+    controllers = () -> presence.map(Controllers::addresses).orElse(List.of());
     ClusterIdentity identity = new ClusterIdentity(store, platform.rng()::nextLong);
     nodesService = nodesService(identity);
     clusterIds = new ClusterIdService(cluster, identity);
@@ -361,25 +364,28 @@ final class ControlPlane {
     tasks.observe(periodic);
   }
 
-  private Supplier<List<String>> startPresence() {
+  private Optional<Controllers> startPresence() {
     Optional<String> name = config.backend().self();
     if (name.isEmpty()) {
-      return List::of;
+      return Optional.empty();
     }
     ControllerRecord self = new ControllerRecord(name.get(), config.controlListen().toString(), 1);
-    return parts.add(new Controllers(metadata.controllers, self, platform)).start(platform)
-        ::addresses;
+    return Optional.of(
+        parts.add(new Controllers(metadata.controllers, self, platform)).start(platform));
   }
 
   private NodesService nodesService(ClusterIdentity identity) {
-    return new NodesService(
-        cluster.nodes(),
-        cluster.clock(),
-        identity,
-        controllers,
-        Optional.of(features),
-        tasks.rollouts()::notReadyReason,
-        key -> metadata.volumes.cached().get(key).map(Versioned::value));
+    NodesService service =
+        new NodesService(
+            cluster.nodes(),
+            cluster.clock(),
+            identity,
+            controllers,
+            Optional.of(features),
+            tasks.rollouts()::notReadyReason,
+            key -> metadata.volumes.cached().get(key).map(Versioned::value));
+    presence.ifPresent(it -> service.reportStore(it::storeResponds));
+    return service;
   }
 
   private LeaderRole leaderRole() {

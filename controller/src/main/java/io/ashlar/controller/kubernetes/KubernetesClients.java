@@ -11,6 +11,9 @@ public final class KubernetesClients {
   private static final Duration CONNECT = Duration.ofSeconds(3);
   private static final Duration REQUEST = Duration.ofSeconds(5);
 
+  /** Below {@link #REQUEST}, so that a single timeout replaces a dead connection. */
+  private static final Duration SILENCE = Duration.ofSeconds(4);
+
   /** The client backs off to 32 times this, which is how long caches lag after an API outage. */
   private static final Duration WATCH_RECONNECT = Duration.ofMillis(200);
 
@@ -27,6 +30,7 @@ public final class KubernetesClients {
    */
   public static KubernetesClient open(Config config) {
     return new KubernetesClientBuilder()
+        .withHttpClientFactory(new RenewingClientFactory(SILENCE))
         .withConfig(
             new ConfigBuilder(config)
                 .withConnectionTimeout((int) CONNECT.toMillis())

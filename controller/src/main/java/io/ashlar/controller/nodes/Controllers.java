@@ -7,6 +7,7 @@ import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
+import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,8 @@ public final class Controllers implements AutoCloseable {
   private volatile Optional<Periodic> timer = Optional.empty();
   private volatile List<String> addresses;
 
+  private volatile boolean storeResponds = true;
+
   private record Seen(long revision, long atNanos) {}
 
   public Controllers(Records<ControllerRecord> records, ControllerRecord self, Clock clock) {
@@ -56,13 +59,25 @@ public final class Controllers implements AutoCloseable {
     return addresses;
   }
 
+  /** Whether the last beat reached the metadata store. */
+  @Internal
+  public boolean storeResponds() {
+    return storeResponds;
+  }
+
   /** Tests may call it instead of {@link #start}. */
   void beat() {
     try {
       announce();
       look();
+      storeResponds = true;
     } catch (StoreException away) {
-      log.debug("presence not told", away);
+      if (storeResponds) {
+        log.warn(
+            "the metadata store does not respond, nodes turn to other controllers error={}",
+            away.getMessage());
+      }
+      storeResponds = false;
     } catch (RuntimeException failed) {
       log.warn("presence not told", failed);
     }

@@ -25,6 +25,7 @@ import io.ashlar.controller.upgrade.FeatureGate;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.StartRules;
 import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -44,6 +46,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
   private final NodeDirectory nodes;
   private final StoreClock clock;
   private volatile BiConsumer<HeartbeatRequest, HeartbeatReply.Builder> participant = (_, _) -> {};
+  private volatile BooleanSupplier storeResponds = () -> true;
   private final ClusterIdentity cluster;
   private final Supplier<List<String>> controllers;
   private final Optional<FeatureGate> features;
@@ -88,6 +91,12 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     this.clock = clock;
     this.cluster = cluster;
     this.controllers = controllers;
+  }
+
+  /** Has heartbeat responses say when this controller has lost the metadata store. */
+  @Internal
+  public void reportStore(BooleanSupplier responds) {
+    storeResponds = responds;
   }
 
   /** Takes part in the heartbeats of registered nodes; must not block. */
@@ -215,6 +224,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     HeartbeatReply.Builder reply =
         HeartbeatReply.newBuilder()
             .setRegister(!known || !isAdmitted(caller, request.getInstance()))
+            .setStoreUnavailable(!storeResponds.getAsBoolean())
             .addAllControllers(controllers.get());
     features.ifPresent(gate -> reply.setFeatureLevel(gate.level()));
     if (known) {

@@ -170,7 +170,11 @@ public final class ControllerClient implements AutoCloseable {
     @Override
     public void answered(HeartbeatReply reply, List<NodeAddress> addresses) {
       var _ = ages.apply(reply.getStoreAge());
-      connectTo(reply.getControllersList());
+      if (reply.getStoreUnavailable()) {
+        tryGiven(); // its list lacks the controllers that have started since
+      } else {
+        connectTo(reply.getControllersList());
+      }
       // Also if unchanged: a lagging controller may have replaced an address with an old one.
       peers.accept(addresses);
     }
@@ -308,15 +312,15 @@ public final class ControllerClient implements AutoCloseable {
   /** One that answers, else any; once this is closed, one that is closed too. */
   ControllerConnection connection() {
     ControllerConnection first = favourite;
-    if (first.isAnswering()) {
+    if (first.isPrompt()) {
       return first;
     }
     synchronized (this) {
       favourite =
           connections.values().stream()
-              .filter(ControllerConnection::isAnswering)
-              .findFirst()
-              .or(() -> connections.values().stream().findFirst())
+              .max(
+                  Comparator.comparing(ControllerConnection::isPrompt)
+                      .thenComparing(ControllerConnection::isAnswering))
               .orElse(first);
       return favourite;
     }

@@ -32,6 +32,7 @@ final class ControllerConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerConnection.class);
   private static final long CALL_SECONDS = 3;
   private static final long HEARTBEAT_MILLIS = 1_000;
+  private static final long OVERDUE_MILLIS = 250;
 
   /** What a connection reports, and whom it tells; called on the connection's thread. */
   interface Reports extends HeartbeatListener {
@@ -67,6 +68,8 @@ final class ControllerConnection implements AutoCloseable {
   private boolean mute;
 
   private volatile boolean answering;
+  private volatile boolean awaitsHeartbeat;
+  private volatile long overdueAtNanos;
 
   ControllerConnection(String address, Supplier<ManagedChannel> channels, Reports reports) {
     this.address = address;
@@ -80,9 +83,14 @@ final class ControllerConnection implements AutoCloseable {
     return this;
   }
 
-  /** Whether the last thing that was asked of it was answered. */
+  /** Whether it responded to the last request, and has its metadata store. */
   boolean isAnswering() {
     return answering;
+  }
+
+  /** A controller on a lost node shows here seconds before its heartbeat times out. */
+  boolean isPrompt() {
+    return answering && !(awaitsHeartbeat && System.nanoTime() - overdueAtNanos > 0);
   }
 
   /** A call got no answer: others are asked until this one answers again. */
@@ -122,9 +130,9 @@ final class ControllerConnection implements AutoCloseable {
               .setStoreAge(reports.storeAge());
       peers.addVersionTo(request);
       Consumer<HeartbeatReply> onReply = reports.sending(request);
-      HeartbeatReply reply = nodes().heartbeat(request.build());
+      HeartbeatReply reply = heartbeat(request.build());
       registered = !reply.getRegister();
-      answering = registered;
+      answering = registered && !reply.getStoreUnavailable();
       silent = false;
       if (registered) {
         onReply.accept(reply);
@@ -149,6 +157,16 @@ final class ControllerConnection implements AutoCloseable {
       reports.unanswered();
     } catch (RuntimeException e) {
       LOG.error("event=heartbeat_failed address={}", address, e);
+    }
+  }
+
+  private HeartbeatReply heartbeat(HeartbeatRequest request) {
+    overdueAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(OVERDUE_MILLIS);
+    awaitsHeartbeat = true;
+    try {
+      return nodes().heartbeat(request);
+    } finally {
+      awaitsHeartbeat = false;
     }
   }
 

@@ -33,6 +33,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Several controllers over real gRPC, one of which ends. */
 final class ControllerClientTest {
@@ -53,6 +55,7 @@ final class ControllerClientTest {
     private final AtomicInteger reads = new AtomicInteger();
     private final AtomicLong ageHeardOf = new AtomicLong();
     private final AtomicBoolean silent = new AtomicBoolean();
+    private final AtomicBoolean storeless = new AtomicBoolean();
     private final AtomicBoolean forgetful = new AtomicBoolean();
     private final AtomicInteger problems = new AtomicInteger();
     private final AtomicInteger completeLists = new AtomicInteger();
@@ -96,6 +99,7 @@ final class ControllerClientTest {
               HeartbeatReply.newBuilder()
                   .addAllControllers(told)
                   .setRegister(forgetful.get())
+                  .setStoreUnavailable(storeless.get())
                   .setPeersVersion(server.getPort());
           if (request.getPeersVersion() == reply.getPeersVersion()) {
             reply.setPeerChangesOnly(true);
@@ -208,6 +212,29 @@ final class ControllerClientTest {
     assertThat(client.volume("v").getVolumeId()).isEqualTo("v");
     assertThat(second.reads).hasValue(1);
     assertThat(second.ageHeardOf).as("it may be a restored store").hasValue(TICKS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void oneThatHasLostItsStoreOrIsOverdueIsNotAsked(boolean lostStore) throws Exception {
+    FakeController first = new FakeController();
+    FakeController second = new FakeController();
+    told.addAll(List.of(first.address(), second.address()));
+    connect(first);
+    await(() -> first.beats.get() >= 2 && second.beats.get() >= 2);
+    var _ = client.volume("v");
+    FakeController favourite = first.reads.get() > 0 ? first : second;
+    FakeController other = favourite == first ? second : first;
+
+    (lostStore ? favourite.storeless : favourite.silent).set(true);
+    int beats = favourite.beats.get();
+    await(() -> favourite.beats.get() > beats);
+    int otherBeats = other.beats.get();
+    await(() -> other.beats.get() > otherBeats + 1);
+
+    var _ = client.volume("v");
+    assertThat(favourite.reads).hasValue(1);
+    assertThat(other.reads).hasValue(1);
   }
 
   @Test

@@ -153,11 +153,20 @@ final class ApiServer implements AutoCloseable {
   }
 
   KubernetesClient client(String token) {
+    return client(token, port);
+  }
+
+  int port() {
+    return port;
+  }
+
+  /** For a relay on that port. */
+  KubernetesClient client(String token, int viaPort) {
     KubernetesClient client =
         KubernetesClients.open(
             new ConfigBuilder()
                 .withAutoConfigure(false)
-                .withMasterUrl("https://127.0.0.1:" + port)
+                .withMasterUrl("https://127.0.0.1:" + viaPort)
                 .withOauthToken(token)
                 .withTrustCerts(true)
                 .build());
