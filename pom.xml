@@ -298,15 +298,20 @@
         <artifactId>javalin</artifactId>
         <version>${javalin.version}</version>
       </dependency>
+      <!-- Javalin names an older Jetty, whose modules must not mix with these. -->
       <dependency>
         <groupId>org.eclipse.jetty</groupId>
-        <artifactId>jetty-unixdomain-server</artifactId>
+        <artifactId>jetty-bom</artifactId>
         <version>${jetty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>org.eclipse.jetty</groupId>
-        <artifactId>jetty-client</artifactId>
+        <groupId>org.eclipse.jetty.ee10</groupId>
+        <artifactId>jetty-ee10-bom</artifactId>
         <version>${jetty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>io.ashlar</groupId>
