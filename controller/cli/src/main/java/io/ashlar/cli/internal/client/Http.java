@@ -1,8 +1,10 @@
 package io.ashlar.cli.internal.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -84,8 +86,16 @@ final class Http implements AutoCloseable {
     try {
       return new CompletableResponseListener(request, RESPONSE_BYTES_MAX).send().get();
     } catch (ExecutionException failed) {
-      throw new IOException(failed.getCause().getMessage(), failed);
+      throw new IOException(describe(failed.getCause()), failed);
     }
+  }
+
+  /** Jetty's message for a closed connection is a dump of its objects. */
+  private static String describe(Throwable failure) {
+    if (failure instanceof EOFException || failure instanceof ClosedChannelException) {
+      return "the connection was closed before the reply";
+    }
+    return failure.getMessage();
   }
 
   @Override

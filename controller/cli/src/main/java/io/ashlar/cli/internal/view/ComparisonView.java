@@ -14,11 +14,13 @@ public final class ComparisonView {
   public static List<String> lines(ReplicaComparison comparison) {
     List<String> lines = new ArrayList<>();
     comparison.difference().ifPresent(difference -> addDifference(difference, lines));
+    boolean compared =
+        comparison.difference().isPresent() || comparison.unreadableBytes().isPresent();
     lines.add(
         comparison
             .identicalAt()
             .map(at -> "last found identical at " + at)
-            .orElse("never found identical"));
+            .orElse(compared ? "never found identical" : "not compared yet"));
     comparison
         .unreadableBytes()
         .ifPresent(bytes -> lines.add(Sizes.text(bytes) + " skipped: an index is corrupt there"));
