@@ -10,6 +10,7 @@ import io.ashlar.controller.internal.diagnosis.DiagnosisService;
 import io.ashlar.controller.internal.status.Finding;
 import io.ashlar.controller.internal.status.FindingCode;
 import io.ashlar.controller.internal.status.MetadataStatus;
+import io.ashlar.controller.internal.status.Status;
 import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeChannels;
@@ -83,6 +84,22 @@ final class EverydayTroublesTest {
         .setFreeBytes(8)
         .setTotalBytes(100)
         .setKubelet(true);
+    assertThat(statusWith(reply).findings())
+        .extracting(Finding::kind)
+        .contains(FindingCode.HOST_SPACE_LOW);
+  }
+
+  @Test
+  void aPoolInMemoryIsCritical() {
+    NodeStatsReply.Builder reply = NodeStatsReply.newBuilder();
+    reply.addDisksBuilder().setPath("/var/lib/ashlar/pool").setInMemory(true);
+    Status status = statusWith(reply);
+    assertThat(status.health()).isEqualTo("critical");
+    assertThat(status.summary()).isEqualTo("Some replicas are only in memory.");
+    assertThat(status.findings().getFirst().kind()).isEqualTo(FindingCode.POOL_IN_MEMORY);
+  }
+
+  private Status statusWith(NodeStatsReply.Builder reply) {
     StatusService status =
         new StatusService(
             cluster(),
@@ -92,9 +109,7 @@ final class EverydayTroublesTest {
             Optional.empty(),
             List::of,
             List::of);
-    assertThat(site.get(status::report).findings())
-        .extracting(Finding::kind)
-        .contains(FindingCode.HOST_SPACE_LOW);
+    return site.get(status::report);
   }
 
   @Test

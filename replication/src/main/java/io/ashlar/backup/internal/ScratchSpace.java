@@ -1,18 +1,15 @@
 package io.ashlar.backup.internal;
 
 import io.ashlar.backup.BackupException;
+import io.ashlar.disk.internal.MemoryFileSystems;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
 
 /** The space in which all backups of a node may sort blocks. Thread-safe. */
 public final class ScratchSpace {
   /** Below 15% of free space, the kubelet deletes images and evicts pods. */
   private static final int FREE_PART_MIN = 6;
-
-  private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
 
   /** Of the file system. */
   public interface Gauge {
@@ -42,7 +39,7 @@ public final class ScratchSpace {
 
   private static boolean isOnDisk(Path directory) {
     try {
-      return !IN_MEMORY.contains(Files.getFileStore(directory).type());
+      return !MemoryFileSystems.containChecked(directory);
     } catch (IOException unknown) {
       return false;
     }

@@ -78,6 +78,19 @@ final class FillingFindings {
 
   static Optional<Finding> ofHost(NodeId node, List<Disk> disks) {
     for (Disk disk : disks) {
+      if (disk.getInMemory() && disk.getState() != Disk.State.DRAINED) {
+        return Optional.of(
+            new Finding(
+                Finding.Severity.CRITICAL,
+                FindingCode.POOL_IN_MEMORY,
+                "The pool file %s of node %s is on a tmpfs. Its data is lost when the machine stops."
+                    .formatted(disk.getPath(), node),
+                "Add a persistent disk, then drain and remove this one. If there is no data yet,"
+                    + " install again with the chart value node.dataDir on a disk.",
+                "ashlar disk list --node " + node));
+      }
+    }
+    for (Disk disk : disks) {
       if (disk.hasHostShortage()) {
         HostShortage host = disk.getHostShortage();
         return Optional.of(

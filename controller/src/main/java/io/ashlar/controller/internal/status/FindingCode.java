@@ -71,6 +71,12 @@ public enum FindingCode {
       "A node without disks cannot reach the storage network.",
       "Connect it if its pods are to use volumes.",
       "troubleshooting.md#the-storage-network-fails"),
+  CONTROLLERS_SHARE_A_NODE(
+      "All controllers run on one node, although another could run one. That node's loss would"
+          + " delay every failover.",
+      "Wait two minutes for the leader to move one. Otherwise free CPU and memory on another node,"
+          + " and delete one controller's pod.",
+      "failover.md#where-the-controllers-run"),
   CONTROLLER_STARTING(
       "The controller has not heard from every node since it started.",
       "Check again in 15 seconds.",
@@ -306,6 +312,11 @@ public enum FindingCode {
       "No disk of a node's pool works.",
       "Add a working disk, or repair the failed one and restart the node daemon.",
       "troubleshooting.md#a-disk-fails-or-corrupts-data"),
+  POOL_IN_MEMORY(
+      "A pool file is on a tmpfs, so its data is lost when the machine stops.",
+      "Add a persistent disk, then drain and remove the file. For a new installation, set the chart"
+          + " value `node.dataDir`.",
+      "disks.md#pool-files-on-the-system-disk"),
   POOL_NEARLY_FULL(
       "A pool is at least 80% full.",
       "Add a disk, delete snapshots or volumes, or run `fstrim`.",

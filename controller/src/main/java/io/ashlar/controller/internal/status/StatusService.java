@@ -349,8 +349,13 @@ public final class StatusService {
     if (findings.stream().anyMatch(it -> it.kind() == FindingCode.REPLICAS_DIFFER)) {
       return "Some replicas hold different data.";
     }
-    if (worst(findings) == Severity.CRITICAL) {
+    if (findings.stream()
+        .anyMatch(
+            it -> it.severity() == Severity.CRITICAL && it.kind() != FindingCode.POOL_IN_MEMORY)) {
       return "Some data cannot be read or written.";
+    }
+    if (worst(findings) == Severity.CRITICAL) {
+      return "Some replicas are only in memory.";
     }
     if (!cluster.nodes().isLivenessKnown()
         || volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.UNVERIFIED))) {

@@ -48,6 +48,7 @@ final class DiskWatch {
   private final HostSpace host;
   private final AtomicBoolean readingHost = new AtomicBoolean();
   private long hostDueNanos;
+  private volatile boolean inMemory;
   private volatile Optional<HostShortage> hostShortage = Optional.empty();
   private long smartDueNanos;
   private volatile Optional<SmartHealth> smart = Optional.empty();
@@ -119,6 +120,7 @@ final class DiskWatch {
             "event=host_space_low path={} reason=\"{}\"", path, HostSpace.describe(shortage.get()));
       }
       hostShortage = shortage;
+      inMemory = host.isInMemory(path);
     } finally {
       readingHost.set(false);
     }
@@ -179,6 +181,7 @@ final class DiskWatch {
     Disk.Builder described = disk.toBuilder().setStalled(stall().isPresent());
     smart.ifPresent(described::setSmart);
     hostShortage.ifPresent(described::setHostShortage);
+    described.setInMemory(inMemory);
     return described
         .setDetail(
             Stream.of(

@@ -1,6 +1,7 @@
 package io.ashlar.node.internal.health;
 
 import io.ashlar.control.v1.HostShortage;
+import io.ashlar.disk.internal.MemoryFileSystems;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,13 @@ public final class HostSpace {
       }
     }
     return Optional.empty();
+  }
+
+  /** Whether the disk is a pool file on a tmpfs. Test clusters turn this off. */
+  boolean isInMemory(Path disk) {
+    return !Boolean.parseBoolean(System.getenv("ASHLAR_ALLOW_POOL_IN_MEMORY"))
+        && Files.isRegularFile(disk)
+        && MemoryFileSystems.contain(disk);
   }
 
   static String describe(HostShortage shortage) {

@@ -29,6 +29,10 @@ public record NewDiskNotes(HostSpace host) implements UnaryOperator<Disk> {
           "Warning: %s. Free space there, or replace this file with a smaller one."
               .formatted(HostSpace.describe(shortage.get())));
     }
+    if (host.isInMemory(path)) {
+      noted.addNotes(
+          "Warning: the file is on a tmpfs, so its data is lost when the machine stops.");
+    }
     return noted.build();
   }
 

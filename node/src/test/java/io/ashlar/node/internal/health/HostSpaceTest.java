@@ -7,6 +7,7 @@ import io.ashlar.control.v1.HostShortage;
 import io.ashlar.node.internal.health.HostSpace.Figures;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,10 +49,25 @@ final class HostSpaceTest {
   }
 
   @Test
+  void aFileOnATmpfsIsInMemory() throws IOException {
+    HostSpace host = host(50, KUBELET);
+    Path inMemory = Files.createTempFile(Path.of("/dev/shm"), "pool", "");
+    try {
+      assertThat(host.isInMemory(inMemory)).isTrue();
+    } finally {
+      Files.delete(inMemory);
+    }
+    // Device nodes are on a tmpfs too.
+    assertThat(host.isInMemory(Path.of("/dev/null"))).isFalse();
+    assertThat(host.isInMemory(Path.of("/proc/version"))).isFalse();
+  }
+
+  @Test
   void aNewDiskTellsItsUsableSizeAndWarnsOfTheHost() {
     Disk added = Disk.newBuilder().setPath(file.toString()).setFreeBytes(365L << 20).build();
     assertThat(new NewDiskNotes(host(50, KUBELET)).apply(added).getNotesList())
-        .singleElement()
+        .noneMatch(it -> it.contains("evicts pods"))
+        .first()
         .asString()
         .startsWith("365 MiB of the disk's 1.0 GiB can hold data");
     assertThat(new NewDiskNotes(host(8, KUBELET)).apply(added).getNotes(1))

@@ -1,6 +1,7 @@
 package io.ashlar.cli.internal.preflight;
 
 import io.ashlar.cli.internal.view.Sizes;
+import io.ashlar.disk.internal.MemoryFileSystems;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -86,10 +87,18 @@ public final class HostChecks {
         .anyMatch(directory -> Files.isExecutable(Path.of(directory, tool)));
   }
 
-  private static Check space(Path dataDir) {
+  static Check space(Path dataDir) {
     Path existing = dataDir.toAbsolutePath();
     while (!Files.exists(existing)) {
       existing = existing.getParent();
+    }
+    if (MemoryFileSystems.contain(existing)) {
+      return Check.required(
+          HOST,
+          "space",
+          false,
+          "the data directory is on a tmpfs, so its data is lost when the machine stops",
+          "Choose a directory on a disk, with --data-dir and the chart value node.dataDir.");
     }
     return space(existing.toFile().getUsableSpace(), existing.toFile().getTotalSpace());
   }

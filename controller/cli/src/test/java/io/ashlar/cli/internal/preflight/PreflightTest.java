@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.cli.internal.client.binding.Document;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ final class PreflightTest {
 
   @Test
   void thePoolMustLeaveRoomAboveTheKubeletsEvictionThreshold() {
+    assertThat(HostChecks.space(Path.of("/dev/shm/new")).result()).isEqualTo(Check.Result.failed);
     assertThat(HostChecks.space(17L << 30, 20L << 30).result()).isEqualTo(Check.Result.warning);
     assertThat(HostChecks.space(80L << 30, 500L << 30).result()).isEqualTo(Check.Result.warning);
     assertThat(HostChecks.space(30L << 30, 50L << 30).result()).isEqualTo(Check.Result.ok);
