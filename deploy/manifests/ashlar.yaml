@@ -2709,8 +2709,8 @@ spec:
   validations:
     - expression: 'request.operation != "UPDATE" || [object, oldObject].all(pod, pod.metadata.?annotations.orValue({}).all(key, (key == "cluster-autoscaler.kubernetes.io/enable-ds-eviction" && request.namespace == "ashlar") || object.metadata.?annotations[?key] == oldObject.metadata.?annotations[?key]))'
       message: the Ashlar controller may not change metadata.annotations
-    - expression: 'request.operation != "DELETE" || oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))'
-      message: the Ashlar controller may delete only pods that use a claim
+    - expression: 'request.operation != "DELETE" || oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral)) || (request.namespace == "ashlar" && oldObject.metadata.?labels[?"app.kubernetes.io/name"].orValue("") == "ashlar" && oldObject.metadata.?labels[?"app.kubernetes.io/component"].orValue("") == "controller")'
+      message: the Ashlar controller may delete only pods that use a claim, and other controllers
     - expression: 'request.operation != "UPDATE" || [object, oldObject].all(pod, pod.metadata.?labels.orValue({}).all(key, key in ["ashlar.io/post-snapshot-due", "pod-template-generation"] || object.metadata.?labels[?key] == oldObject.metadata.?labels[?key]))'
       message: the Ashlar controller may change only its own labels of a pod
     - expression: request.operation != "UPDATE" || object.?spec == oldObject.?spec

@@ -45,8 +45,11 @@ pods:
       message: the Ashlar controller may not change metadata.annotations
     - expression: >-
         request.operation != "DELETE" ||
-        oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))
-      message: the Ashlar controller may delete only pods that use a claim
+        oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral)) ||
+        (request.namespace == {{ quote .Release.Namespace }} &&
+        oldObject.metadata.?labels[?"app.kubernetes.io/name"].orValue("") == "ashlar" &&
+        oldObject.metadata.?labels[?"app.kubernetes.io/component"].orValue("") == "controller")
+      message: the Ashlar controller may delete only pods that use a claim, and other controllers
     - expression: >-
         request.operation != "UPDATE" ||
         [object, oldObject].all(pod, pod.metadata.?labels.orValue({}).all(key,

@@ -10,6 +10,7 @@ import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.PodPlacement;
+import io.ashlar.controller.kubernetes.internal.ControllerSpread;
 import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.orchestrator.ClaimUsers;
 import io.ashlar.controller.orchestrator.Orchestrator;
@@ -17,6 +18,7 @@ import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeUsage;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.LeaderElection;
+import io.ashlar.env.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +74,10 @@ interface Backend extends AutoCloseable {
    */
   default Map<String, Runnable> installationTasks() {
     return Map.of();
+  }
+
+  default Optional<ControllerSpread> controllerSpread(Clock clock) {
+    return Optional.empty();
   }
 
   /** Verifies users of the orchestrator. */

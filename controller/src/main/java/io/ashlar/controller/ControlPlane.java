@@ -208,6 +208,7 @@ final class ControlPlane {
     status.includeFullFileSystems(tasks.fileSystems()::full);
     backend.resources().ifPresent(it -> startDeclared(it, store, claims.orElseThrow()));
     status.include(() -> StartFindings.ofRefusals(clusterIds));
+    status.include(integrations::findings);
     reportDependencies();
     reportLogTails();
     reportStalls(claims);

@@ -3,12 +3,15 @@ package io.ashlar.controller;
 import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.internal.ports.Periodic;
+import io.ashlar.controller.internal.status.ControllerFindings;
+import io.ashlar.controller.internal.status.Finding;
 import io.ashlar.controller.internal.trust.Authorities;
 import io.ashlar.controller.keys.ClusterKey;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.keys.internal.KeyCopies;
 import io.ashlar.controller.kubernetes.PodPlacement;
+import io.ashlar.controller.kubernetes.internal.ControllerSpread;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.internal.progress.Dependencies;
 import io.ashlar.keys.KeyException;
@@ -16,6 +19,7 @@ import io.ashlar.keys.KeySources;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -33,6 +37,7 @@ final class IntegrationTasks implements AutoCloseable {
   private final WrappingKeys keys;
   private final Optional<KeyCopies> keyCopies;
   private final Optional<PodPlacement> placement;
+  private final Optional<ControllerSpread> spread;
 
   IntegrationTasks(
       ControllerConfig config,
@@ -45,8 +50,15 @@ final class IntegrationTasks implements AutoCloseable {
     ControllerConfig.Integrations wanted = config.integrations();
     ReplicaLocations locations = new ReplicaLocations(cluster.volumes(), cluster.nodes());
     placement = wanted.podPlacement().flatMap(options -> backend.placePods(options, locations));
-    placement.ifPresent(
-        it -> maintain(it, () -> config.automation().podFailover() && leads.getAsBoolean()));
+    BooleanSupplier mayDelete = () -> config.automation().podFailover() && leads.getAsBoolean();
+    placement.ifPresent(it -> maintain(it, mayDelete));
+    spread = backend.controllerSpread(cluster.platform());
+    spread.ifPresent(
+        it ->
+            periodic.every(
+                ControllerSpread.INTERVAL,
+                "controller-spread",
+                () -> it.step(mayDelete.getAsBoolean())));
     placement.ifPresent(it -> it.server().guardDaemons(node -> hasStalledDisk(cluster, node)));
     Optional<ClusterKeyStore> keyStore =
         wanted.clusterKeySecret().flatMap(backend::clusterKeyStore);
@@ -89,6 +101,12 @@ final class IntegrationTasks implements AutoCloseable {
             log.warn("the webhook's authority is not published yet: {}", failed.toString());
           }
         });
+  }
+
+  List<Finding> findings() {
+    return spread.flatMap(ControllerSpread::sharedNode).stream()
+        .map(ControllerFindings::ofSharedNode)
+        .toList();
   }
 
   Optional<KeyCopies> keyCopies() {

@@ -20,6 +20,7 @@ import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.kubernetes.PodsByClaim;
 import io.ashlar.controller.kubernetes.ServiceAccountTokens;
 import io.ashlar.controller.kubernetes.internal.ApiOutages;
+import io.ashlar.controller.kubernetes.internal.ControllerSpread;
 import io.ashlar.controller.kubernetes.internal.DefaultClass;
 import io.ashlar.controller.kubernetes.internal.RetainedPods;
 import io.ashlar.controller.kubernetes.internal.WatchedResources;
@@ -34,6 +35,7 @@ import io.ashlar.controller.store.LeaderElection;
 import io.ashlar.controller.store.kubernetes.CrdInstaller;
 import io.ashlar.controller.store.kubernetes.KubernetesStore;
 import io.ashlar.controller.store.kubernetes.LeaseElection;
+import io.ashlar.env.Clock;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
@@ -161,6 +163,11 @@ final class KubernetesBackend implements Backend {
     return Map.of(
         "default-class", new DefaultClass(client, config.namespace())::decide,
         "retained-pods", new RetainedPods(client, config.namespace())::markUpToDate);
+  }
+
+  @Override
+  public Optional<ControllerSpread> controllerSpread(Clock clock) {
+    return Optional.of(new ControllerSpread(client, config.namespace(), config.name(), clock));
   }
 
   @Override

@@ -9,16 +9,23 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.ashlar.controller.backup.internal.HookPods;
 import io.ashlar.controller.kubernetes.ClusterKeySecret;
 import io.ashlar.controller.kubernetes.KubernetesOrchestrator;
+import io.ashlar.controller.kubernetes.internal.ControllerSpread;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.model.NodeId;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatusBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("server")
 final class ControllerPolicyTest {
   private static final YAMLMapper YAML = new YAMLMapper();
+  private static final Path MANIFEST = Path.of("../deploy/manifests/ashlar.yaml");
   private static final Path RESOURCES = Path.of("src/test/resources");
 
   @TempDir static Path folder;
@@ -155,6 +163,95 @@ final class ControllerPolicyTest {
     assertThat(ports.workloads().on(lost)).isEmpty();
     assertThat(node.get().getStatus().getVolumesInUse()).isEmpty();
     assertThat(node.get().getSpec().getTaints()).isEqualTo(taints);
+  }
+
+  @Test
+  void controllersThatShareANodeSpreadOnceAnotherIsSteady() throws IOException {
+    AtomicLong nanos = new AtomicLong();
+    ControllerSpread spread =
+        new ControllerSpread(chart.controller, "ashlar", "a-leader", nanos::get);
+    var pods = chart.admin.pods().inNamespace("ashlar");
+    Consumer<Integer> stepAfterMinutes =
+        minutes -> {
+          nanos.addAndGet(Duration.ofMinutes(minutes).toNanos());
+          spread.step(true);
+        };
+    startController("a-leader", "crowded");
+    startController("b-standby", "crowded");
+    addNode("crowded", "amd64", "{}");
+    addNode("other-processor", "s390x", "{}");
+    addNode("cordoned", "amd64", "{unschedulable: true}");
+    addNode("master", "amd64", "{taints: [{key: control-plane, effect: NoSchedule}]}");
+    stepAfterMinutes.accept(0);
+    stepAfterMinutes.accept(5);
+    assertThat(spread.sharedNode()).isEmpty();
+
+    addNode("returned", "amd64", "{}");
+    stepAfterMinutes.accept(5);
+    assertThat(spread.sharedNode()).contains("crowded");
+    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+    spread.step(false);
+    assertThat(pods.withName("b-standby").get().isMarkedForDeletion()).isFalse();
+    stepAfterMinutes.accept(0);
+    assertThat(pods.withName("b-standby").get().isMarkedForDeletion()).isTrue();
+    assertThat(pods.withName("a-leader").get().isMarkedForDeletion()).isFalse();
+
+    startController("c-same-node", "crowded");
+    stepAfterMinutes.accept(1);
+    stepAfterMinutes.accept(50);
+    assertThat(pods.withName("c-same-node").get().isMarkedForDeletion()).isFalse();
+    stepAfterMinutes.accept(10);
+    assertThat(pods.withName("c-same-node").get().isMarkedForDeletion()).isTrue();
+
+    startController("d-apart", "returned");
+    stepAfterMinutes.accept(1);
+    assertThat(spread.sharedNode()).isEmpty();
+  }
+
+  private static void startController(String name, String node) throws IOException {
+    PodTemplateSpec template =
+        chart.admin.resourceList(Files.readString(MANIFEST)).items().stream()
+            .filter(it -> it.getMetadata().getName().equals("ashlar-controller"))
+            .filter(Deployment.class::isInstance)
+            .map(it -> ((Deployment) it).getSpec().getTemplate())
+            .findFirst()
+            .orElseThrow();
+    Pod pod = new Pod();
+    pod.setMetadata(template.getMetadata().edit().withName(name).withNamespace("ashlar").build());
+    pod.setSpec(template.getSpec().edit().withNodeName(node).build());
+    Pod created = chart.admin.resource(pod).create();
+    created.setStatus(
+        new PodStatusBuilder()
+            .withPhase("Running")
+            .addNewCondition()
+            .withType("Ready")
+            .withStatus("True")
+            .endCondition()
+            .build());
+    chart.admin.resource(created).updateStatus();
+  }
+
+  private static void addNode(String name, String architecture, String spec) {
+    chart.create(
+        "default",
+        """
+        apiVersion: v1
+        kind: Node
+        metadata: {name: %s, labels: {kubernetes.io/os: linux, kubernetes.io/arch: %s}}
+        spec: %s
+        status: {conditions: [{type: Ready, status: "True"}]}
+        """
+            .formatted(name, architecture, spec));
+    // No node controller runs, which would lift this taint.
+    chart
+        .admin
+        .nodes()
+        .withName(name)
+        .edit(
+            node -> {
+              node.getSpec().getTaints().removeIf(it -> it.getKey().endsWith("/not-ready"));
+              return node;
+            });
   }
 
   @Test

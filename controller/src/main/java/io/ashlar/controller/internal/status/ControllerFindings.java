@@ -1,0 +1,18 @@
+package io.ashlar.controller.internal.status;
+
+/** Findings about where the controllers run. Pure. */
+public final class ControllerFindings {
+  private ControllerFindings() {}
+
+  public static Finding ofSharedNode(String node) {
+    return new Finding(
+        Finding.Severity.WARNING,
+        FindingCode.CONTROLLERS_SHARE_A_NODE,
+        "All controllers run on %s. If that node is lost, failovers wait for new controllers."
+            .formatted(node),
+        "Unless podFailover is off, the leader moves one within two minutes. If this remains, free"
+            + " CPU and memory on another node, and delete one controller's pod.",
+        "kubectl get pods --all-namespaces -o wide -l"
+            + " app.kubernetes.io/name=ashlar,app.kubernetes.io/component=controller");
+  }
+}
