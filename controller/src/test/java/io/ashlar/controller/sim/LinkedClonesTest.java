@@ -3,11 +3,16 @@ package io.ashlar.controller.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.space.RebuildPlan;
+import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.csi.v1.VolumeCapability;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,6 +38,34 @@ final class LinkedClonesTest {
 
   private VolumeId cloneOf(VolumeId source) {
     return LinkedClones.cloneOf(site, source).id();
+  }
+
+  @Test
+  void aDataMoversClaimNeedsNoSpaceForACopy() {
+    VolumeId image = image(60);
+    timeline.runUntilCalm();
+    site.world.kubernetes.claimMetadata.put(
+        "upload", new ClaimMetadata(Map.of(), Map.of(), "fast", "DataUpload/x", "{}", 0));
+    assertThat(site.refusal(() -> claimOf(image, "copy"))).isPresent();
+    assertThat(site.refusal(() -> claimOf(image, "upload"))).isEmpty();
+  }
+
+  private void claimOf(VolumeId source, String claim) {
+    CreateVolumeRequest.Builder request =
+        CreateVolumeRequest.newBuilder()
+            .setName(claim)
+            .putParameters("csi.storage.k8s.io/pvc/namespace", ModelSite.NAMESPACE)
+            .putParameters("csi.storage.k8s.io/pvc/name", claim);
+    request.getVolumeContentSourceBuilder().getVolumeBuilder().setVolumeId(source.value());
+    request
+        .addVolumeCapabilitiesBuilder()
+        .setBlock(VolumeCapability.BlockVolume.getDefaultInstance())
+        .getAccessModeBuilder()
+        .setMode(VolumeCapability.AccessMode.Mode.SINGLE_NODE_WRITER);
+    var _ =
+        site.services()
+            .volumes()
+            .create(CsiCalls.volumeRequest(request.build()), site.services().deadline());
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
@@ -101,14 +102,15 @@ public final class NewVolumeSettings {
             parameters,
             labels,
             request.uses(),
-            settings(source),
+            settings(source, levelReached),
             upgraded ? allowedTopologies() : List.of(),
             claim.filter(_ -> upgraded).map(it -> it.storable(levelReached)))
         .withSize(sizeBytes, upgraded ? request.size().requiredBytes() : 0);
   }
 
   /** A partition table counts in sectors, so a clone keeps the sector size unless it sets one. */
-  private Map<String, String> settings(Optional<SnapshotContent> source) {
+  private Map<String, String> settings(
+      Optional<SnapshotContent> source, IntPredicate levelReached) {
     String key = VolumeParameter.SECTOR_SIZE.key();
     Map<String, String> settings = new TreeMap<>(effective.settings());
     if (!parameters.containsKey(key) && !labels.containsKey(key)) {
@@ -116,7 +118,23 @@ public final class NewVolumeSettings {
           .map(it -> it.volume().spec().settings().get(key))
           .ifPresent(it -> settings.put(key, it));
     }
+    if (source.isPresent()
+        && isReadByDataMover()
+        && levelReached.test(Feature.LINKED_CLONES.level())) {
+      settings.put(VolumeParameter.CLONE_MODE.key(), "linked");
+    }
     return settings;
+  }
+
+  /** Such a claim is deleted once it has been read, so it needs no space for a copy. */
+  private boolean isReadByDataMover() {
+    String key = VolumeParameter.CLONE_MODE.key();
+    Optional<ClaimMetadata> metadata = claim.flatMap(ClaimState::metadata);
+    return !parameters.containsKey(key)
+        && !labels.containsKey(key)
+        && metadata.isPresent()
+        && (metadata.get().ownerOfKind("DataUpload").isPresent()
+            || metadata.get().ownerOfKind("ReplicationSource").isPresent());
   }
 
   /**
