@@ -50,7 +50,7 @@ import java.util.stream.IntStream;
 public final class NodeMetrics {
 
   /** Observations, one a second: scrapes still tell how it ended. */
-  private static final int VOLUME_FORGOTTEN_AFTER = 600;
+  private static final int VOLUME_FORGOTTEN_AFTER = 55;
 
   /** More than one, because the coordinator is observed on another loop. */
   private static final int STATE_FORGOTTEN_AFTER = 3;
@@ -88,24 +88,9 @@ public final class NodeMetrics {
 
     VolumeMeters(VolumeId volume) {
       tags = Tags.of("volume", volume.value());
-      for (BlockRequest.Kind kind : BlockRequest.Kind.values()) {
-        Tags withKind = tags.and("kind", kind.name().toLowerCase(Locale.ROOT));
-        latency.put(
-            kind,
-            Timer.builder("ashlar_volume_io")
-                .tags(withKind)
-                .description("Request latency. The rate of _count is IOPS.")
-                .publishPercentileHistogram()
-                .minimumExpectedValue(Duration.ofNanos(20_000))
-                .maximumExpectedValue(Duration.ofSeconds(30))
-                .register(registry));
-        bytes.put(
-            kind,
-            counter("ashlar_volume_bytes", "Bytes requested. Its rate is throughput.", withKind));
-      }
+      List.of(BlockRequest.Kind.READ, BlockRequest.Kind.WRITE, BlockRequest.Kind.FLUSH)
+          .forEach(this::register);
       errors = counter("ashlar_volume_errors", "Failed requests.", tags);
-      meters.addAll(latency.values());
-      meters.addAll(bytes.values());
       meters.add(errors);
       meters.add(
           gauge("ashlar_volume_fences", "Times a coordinator here was fenced.", tags, fences::get));
@@ -115,6 +100,17 @@ public final class NodeMetrics {
               "Replicas that the coordinator removed from the in-sync set.",
               tags,
               removals::get));
+    }
+
+    private synchronized void register(BlockRequest.Kind kind) {
+      Tags withKind = tags.and("kind", kind.name().toLowerCase(Locale.ROOT));
+      Timer timer =
+          histogram("ashlar_volume_io", "Request latency. The rate of _count is IOPS.", withKind);
+      Counter counter =
+          counter("ashlar_volume_bytes", "Bytes requested. Its rate is throughput.", withKind);
+      bytes.put(kind, counter);
+      latency.put(kind, timer);
+      meters.addAll(List.of(timer, counter));
     }
 
     synchronized void hasCoordinator() {
@@ -164,6 +160,9 @@ public final class NodeMetrics {
 
     /** Counts a request that was answered. */
     public void answered(BlockRequest request, BlockRequest.Status status, long nanos) {
+      if (!latency.containsKey(request.kind())) {
+        register(request.kind());
+      }
       latency.get(request.kind()).record(nanos, TimeUnit.NANOSECONDS);
       bytes.get(request.kind()).increment((double) request.lengthBytes());
       if (status != BlockRequest.Status.OK) {

@@ -38,4 +38,17 @@ final class NodeMetricsTest {
           .contains("ashlar_volume_errors");
     }
   }
+
+  @Test
+  void aVolumeHasFewSeriesAndTheyGoWithinAMinute() {
+    NodeMetrics metrics = new NodeMetrics();
+    var _ = metrics.volume(new VolumeId("vol-short"));
+    assertThat(metrics.scrape().lines().filter(it -> it.contains("vol-short")))
+        .hasSizeBetween(20, 80)
+        .noneMatch(it -> it.contains("trim"));
+    for (int second = 0; second < 60; second++) {
+      metrics.observe(List.of());
+    }
+    assertThat(metrics.scrape()).doesNotContain("vol-short");
+  }
 }
