@@ -1,5 +1,6 @@
 package io.ashlar.node.frontend.fuse;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.ashlar.guard.RareLog;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.sys.DeviceNodes;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -26,6 +28,10 @@ final class LoopDevices {
   private static final String PREFIX = "loop";
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final int ATTEMPTS = 20;
+  private static final ReentrantLock BINDING = new ReentrantLock(true);
+
+  /** A volume that stalls while it is bound must not hold up the others for good. */
+  private static final Duration BINDING_WAIT = Duration.ofSeconds(30);
 
   /** Larger requests would only be split again by FUSE. */
   private static final int QUEUE_KIB_MAX = FuseInit.TRANSFER_BYTES_MAX >> 10;
@@ -114,9 +120,18 @@ final class LoopDevices {
   static Loop bind(Path file, boolean readOnly, int sectorBytes) throws IOException {
     IOException last = null;
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      Loop loop = new Loop(DeviceNodes.freeLoop(), file.toString());
-      ChildProcess.Result result =
-          ChildProcess.run(LIMIT, bindCommand(loop, readOnly, sectorBytes));
+      Loop loop;
+      ChildProcess.Result result;
+      // The kernel names the same free device until it is bound. Other processes still compete.
+      boolean exclusive = Uninterruptibles.tryLockUninterruptibly(BINDING, BINDING_WAIT);
+      try {
+        loop = new Loop(DeviceNodes.freeLoop(), file.toString());
+        result = ChildProcess.run(LIMIT, bindCommand(loop, readOnly, sectorBytes));
+      } finally {
+        if (exclusive) {
+          BINDING.unlock();
+        }
+      }
       if (result.isOk()) {
         return verified(loop);
       }
