@@ -140,7 +140,17 @@ public final class BackupWriter {
   }
 
   private void requireNotDeleted() {
-    if (objects.isDeleted(draft.id())) {
+    // A backup cannot have been deleted before its snapshot was taken.
+    boolean mayBeBundled =
+        repository.bundlesTombstones()
+            && Math.abs(System.currentTimeMillis() - draft.snapshot().createdMillis())
+                > TombstoneBundles.AGE_MIN.toMillis() / 2;
+    if (mayBeBundled ? objects.wasEverDeleted(draft.id()) : objects.isDeleted(draft.id())) {
+      if (mayBeBundled) {
+        var _ =
+            objects.markDeleted(
+                draft.id()); // so that a pruner removes what this attempt has stored
+      }
       throw BackupException.permanent("backup %s was deleted", draft.id());
     }
   }

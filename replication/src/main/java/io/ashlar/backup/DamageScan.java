@@ -26,6 +26,8 @@ final class DamageScan {
   private final Meter meter;
   private final SortedMap<String, String> damage = new TreeMap<>();
 
+  private Map<String, Listed> roots = Map.of();
+
   private record Tree(String backup, String root) {}
 
   DamageScan(VolumeObjects objects, CheckRecord checks, Meter meter) {
@@ -36,13 +38,17 @@ final class DamageScan {
 
   /** Returns the reason for each damaged backup's id. */
   SortedMap<String, String> run() {
-    Collection<Listed> manifests = objects.listing(objects.manifests()).values();
+    Map<String, Listed> byName = objects.listing(objects.manifests());
+    Collection<Listed> manifests = byName.values();
+    roots = objects.listingForCache(objects.roots());
     List<Tree> trees = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     for (Listed manifest : manifests) {
       String backup = ObjectNames.writer(manifest.name());
       if (seen.add(backup)) { // readers use a backup's first manifest
-        read(backup, () -> objects.read(objects.manifests(), manifest.name(), Manifest.class))
+        read(
+                backup,
+                () -> objects.read(objects.manifests(), manifest.name(), byName, Manifest.class))
             .ifPresent(it -> trees.add(new Tree(backup, it.content().root())));
       }
     }
@@ -88,7 +94,8 @@ final class DamageScan {
   }
 
   private Optional<RootIndex> root(Tree tree) {
-    return read(tree.backup(), () -> objects.read(objects.roots(), tree.root(), RootIndex.class));
+    return read(
+        tree.backup(), () -> objects.read(objects.roots(), tree.root(), roots, RootIndex.class));
   }
 
   private <T> Optional<T> read(String backup, Supplier<T> document) {

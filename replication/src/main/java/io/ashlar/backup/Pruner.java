@@ -3,7 +3,7 @@ package io.ashlar.backup;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.backup.internal.ReadLease;
-import java.nio.ByteBuffer;
+import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,8 +40,18 @@ public final class Pruner {
 
   private static final int SECTIONS_AT_ONCE = 16;
 
+  /** Earlier releases read no bundle, so a schedule of ordinary pace never gets one. */
+  private static final int UNBUNDLED = 500;
+
+  /** Bounds the time of the first deletions after an upgrade. */
+  private static final int BUNDLES_AT_ONCE = 5;
+
   private final VolumeObjects objects;
   private final Map<String, Instant> tombstones;
+
+  /** By name, the manifests and roots that this job has listed. */
+  private final Map<String, ObjectStore.Listed> listed = new HashMap<>();
+
   private final int namesMax;
   private final String backup;
 
@@ -70,14 +80,30 @@ public final class Pruner {
     delete(repository, volume, backup, IndexWalk.NAMES_MAX);
   }
 
+  /** Deletes a finished backup, and leaves its garbage to the volume's next {@link #delete}. */
+  @Internal
+  public static void deleteWithoutSweep(Repository repository, String volume, String backup) {
+    require(Manifest.isId(backup), "invalid backup id '%s'", backup);
+    VolumeObjects objects = repository.of(volume);
+    var _ = objects.markDeleted(backup);
+    // Even an expired lease is left to the full deletion, which reads the storage's clock.
+    if (ReadLease.holders(objects.store(), Instant.MIN).contains(backup)) {
+      delete(repository, volume, backup);
+      return;
+    }
+    objects.store().list(objects.manifests() + backup, it -> objects.store().delete(it.key()));
+  }
+
   static void delete(Repository repository, String volume, String backup, int namesMax) {
     require(Manifest.isId(backup), "invalid backup id '%s'", backup);
     VolumeObjects objects = repository.of(volume);
-    boolean stamped =
-        objects.putUnlessRetained(
-            objects.tombstones() + backup, ByteBuffer.wrap(Documents.encode(Map.of())));
+    boolean stamped = objects.markDeleted(backup);
     try {
-      new Pruner(objects, backup, namesMax).collect(stamped);
+      Pruner pruner = new Pruner(objects, backup, namesMax);
+      pruner.collect(stamped);
+      if (repository.bundlesTombstones()) {
+        pruner.bundleTombstones();
+      }
     } catch (BackupException failed) {
       throw failed.kind() == BackupException.Kind.DAMAGED
           ? BackupException.damaged(
@@ -111,7 +137,7 @@ public final class Pruner {
           .ifPresent(pin -> trees.add(new Tree(pin.root(), Optional.of(name))));
     }
     for (String name : survivors(objects.manifests())) {
-      Manifest manifest = objects.read(objects.manifests(), name, Manifest.class);
+      Manifest manifest = objects.read(objects.manifests(), name, listed, Manifest.class);
       trees.add(new Tree(manifest.content().root(), Optional.empty()));
     }
     if (!deleted.containsAll(listTombstones().keySet())) {
@@ -143,6 +169,7 @@ public final class Pruner {
                 remove(object);
               } else if (ObjectNames.isValid(object.name())) {
                 names.add(object.name());
+                listed.put(object.name(), object);
               }
             });
     return names;
@@ -150,6 +177,7 @@ public final class Pruner {
 
   private void sweep(List<Tree> trees) {
     CheckRecord checks = CheckRecord.load(objects, survivors(objects.checks()));
+    listed.putAll(objects.listingForCache(objects.roots()));
     List<String> deleted = tombstones.keySet().stream().sorted().toList();
     Map<Integer, BitSet> sections = sectionsToSweep(checks, deleted);
     IndexWalk<Tree> walk =
@@ -206,7 +234,8 @@ public final class Pruner {
   private <T> Optional<T> read(String folder, String name, Class<T> type, List<Tree> users) {
     List<String> pins = users.stream().flatMap(it -> it.pin().stream()).toList();
     if (pins.size() < users.size()) {
-      return Optional.of(objects.read(folder, name, type));
+      return Optional.of(
+          objects.read(folder, name, folder.equals(objects.roots()) ? listed : Map.of(), type));
     }
     Optional<T> found = objects.tryRead(folder, name, type);
     if (found.isEmpty() && !objects.listing(objects.pins()).keySet().containsAll(pins)) {
@@ -270,6 +299,38 @@ public final class Pruner {
       if (!tryDelete(objects.tombstones() + name)) {
         return;
       }
+      tombstones.remove(name);
+    }
+  }
+
+  /** Only those that no object needs any more, since a sweep reads no bundle. */
+  private void bundleTombstones() {
+    Instant now = Collections.max(tombstones.values());
+    List<String> spent =
+        tombstones.keySet().stream()
+            .filter(it -> !it.equals(backup) && !stillShared.contains(it) && !retained.contains(it))
+            .sorted(Comparator.comparing(tombstones::get))
+            .toList();
+    TombstoneBundles bundles = new TombstoneBundles(objects);
+    int count = Math.min(BUNDLES_AT_ONCE, (spent.size() - UNBUNDLED) / TombstoneBundles.IDS);
+    for (int i = 0; i < count; i++) {
+      List<String> ids = spent.subList(i * TombstoneBundles.IDS, (i + 1) * TombstoneBundles.IDS);
+      if (tombstones.get(ids.getLast()).isAfter(now.minus(TombstoneBundles.AGE_MIN))) {
+        return;
+      }
+      try {
+        bundles.add(ids);
+        objects.store().delete(objects.tombstones() + ids.getLast());
+      } catch (BackupException refused) {
+        // As under a bucket's retention, or a policy that lists the folders of an older release.
+        LOG.warn("event=tombstones_not_bundled reason=\"{}\"", refused.getMessage());
+        return;
+      }
+      try (Workers workers = new Workers("prune-io", SECTIONS_AT_ONCE)) {
+        ids.forEach(id -> workers.run(() -> tryDelete(objects.tombstones() + id)));
+        workers.drain();
+      }
+      bundles.keysOlderThan(now.minus(TOMBSTONE_LIFE)).forEach(this::tryDelete);
     }
   }
 }

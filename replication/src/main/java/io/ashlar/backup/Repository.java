@@ -2,11 +2,13 @@ package io.ashlar.backup;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.backup.internal.DocumentCache;
 import io.ashlar.backup.internal.RepositoryKeys;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.Feature;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.seal.DataKey;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -36,6 +38,7 @@ public final class Repository {
 
   private final Optional<ObjectCipher> cipher;
   private final int featureLevel;
+  private final DocumentCache cache;
 
   private record Written(String backup, CheckRecord checks) {}
 
@@ -43,7 +46,9 @@ public final class Repository {
 
   record EncryptedMarker(int format, String key) {}
 
-  private Repository(ObjectStore store, Optional<ObjectCipher> cipher, int featureLevel) {
+  private Repository(
+      ObjectStore store, Optional<ObjectCipher> cipher, int featureLevel, DocumentCache cache) {
+    this.cache = cache;
     this.store = store;
     this.cipher = cipher;
     this.featureLevel = featureLevel;
@@ -51,7 +56,17 @@ public final class Repository {
 
   /** The same repository, for writers that may store what this feature level allows. */
   public Repository atLevel(int featureLevel) {
-    return new Repository(store, cipher, featureLevel);
+    return new Repository(store, cipher, featureLevel, cache);
+  }
+
+  /** The same repository, for scans and deletions that need not read unchanged documents again. */
+  @Internal
+  public Repository caching(DocumentCache documents) {
+    return new Repository(store, cipher, featureLevel, documents);
+  }
+
+  boolean bundlesTombstones() {
+    return Feature.TOMBSTONE_BUNDLES.enabledAt(featureLevel);
   }
 
   /** The marker tells a repository from an unmounted directory or a mistyped prefix. */
@@ -71,7 +86,8 @@ public final class Repository {
                         MARKER));
     String given = key.map(DataKey::check).orElse("");
     if (needed.equals(given)) {
-      return new Repository(store, key.map(ObjectCipher::new), FeatureLevel.FIRST);
+      return new Repository(
+          store, key.map(ObjectCipher::new), FeatureLevel.FIRST, DocumentCache.NONE);
     }
     if (needed.isEmpty()) {
       throw RepositoryKeys.notEncrypted();
@@ -158,7 +174,7 @@ public final class Repository {
   /** Whether the backup has a tombstone. One that has neither that nor a manifest was lost. */
   public boolean isDeleted(String volume, String backup) {
     require(Manifest.isId(backup), "invalid backup id '%s'", backup);
-    return of(volume).isDeleted(backup);
+    return of(volume).wasEverDeleted(backup);
   }
 
   /**
@@ -207,6 +223,6 @@ public final class Repository {
   }
 
   VolumeObjects of(String volume) {
-    return new VolumeObjects(store, new VolumeId(volume), suspects, cipher);
+    return new VolumeObjects(store, new VolumeId(volume), suspects, cipher, cache);
   }
 }

@@ -2,11 +2,13 @@ package io.ashlar.backup;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.backup.internal.DocumentCache;
 import io.ashlar.model.VolumeId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -18,7 +20,11 @@ import java.util.TreeMap;
  * @param suspects collects the keys of objects that failed their checksum; thread-safe
  */
 record VolumeObjects(
-    ObjectStore store, VolumeId volume, Set<String> suspects, Optional<ObjectCipher> cipher) {
+    ObjectStore store,
+    VolumeId volume,
+    Set<String> suspects,
+    Optional<ObjectCipher> cipher,
+    DocumentCache cache) {
   static final String MANIFESTS = "manifests/";
   private static final int DOCUMENT_BYTES_MAX = 16 << 20;
 
@@ -69,14 +75,24 @@ record VolumeObjects(
     return store.get(tombstones() + backup, InputStream::read).isPresent();
   }
 
+  /** Also for a backup that was deleted so long ago that its tombstone may be in a bundle. */
+  boolean wasEverDeleted(String backup) {
+    return isDeleted(backup) || new TombstoneBundles(this).contains(backup);
+  }
+
+  /** Returns whether the tombstone was written now, and so shows the storage's time. */
+  boolean markDeleted(String backup) {
+    return putUnlessRetained(tombstones() + backup, ByteBuffer.wrap(Documents.encode(Map.of())));
+  }
+
   Optional<Manifest> find(String backup) {
     require(Manifest.isId(backup), "invalid backup id '%s'", backup);
     if (isDeleted(backup)) {
       return Optional.empty();
     }
-    return listing(manifests() + backup).keySet().stream()
+    return listing(manifests() + backup).values().stream()
         .findFirst()
-        .flatMap(name -> tryRead(manifests(), name, Manifest.class))
+        .flatMap(listed -> tryRead(manifests(), listed, Manifest.class))
         .filter(it -> it.id().equals(backup) && it.volume().id().equals(volume.value()));
   }
 
@@ -125,7 +141,36 @@ record VolumeObjects(
     return tryRead(folder, name, type).orElseThrow(() -> missing(folder + name));
   }
 
+  /** What {@link #tryRead(String, String, Map, Class)} needs; empty without a cache. */
+  Map<String, ObjectStore.Listed> listingForCache(String folder) {
+    return cache.isEnabled() ? listing(folder) : Map.of();
+  }
+
+  <T> T read(String folder, String name, Map<String, ObjectStore.Listed> listing, Class<T> type) {
+    return tryRead(folder, name, listing, type).orElseThrow(() -> missing(folder + name));
+  }
+
+  /** From the cache, if this job's listing shows the object unchanged. */
+  <T> Optional<T> tryRead(
+      String folder, String name, Map<String, ObjectStore.Listed> listing, Class<T> type) {
+    ObjectStore.Listed listed = name == null ? null : listing.get(name);
+    return listed == null ? tryRead(folder, name, type) : tryRead(folder, listed, type);
+  }
+
+  <T> Optional<T> tryRead(String folder, ObjectStore.Listed listed, Class<T> type) {
+    Optional<byte[]> json = suspects.contains(listed.key()) ? Optional.empty() : cache.get(listed);
+    if (json.isEmpty()) {
+      json = readJson(folder, listed.name());
+      json.ifPresent(it -> cache.put(listed, it));
+    }
+    return json.map(it -> Documents.decode(listed.key(), it, type));
+  }
+
   <T> Optional<T> tryRead(String folder, String name, Class<T> type) {
+    return readJson(folder, name).map(it -> Documents.decode(folder + name, it, type));
+  }
+
+  private Optional<byte[]> readJson(String folder, String name) {
     return store
         .get(
             key(folder, name),
@@ -134,7 +179,7 @@ record VolumeObjects(
             stored -> {
               ByteBuffer json = ByteBuffer.wrap(stored);
               unseal(folder, name, json);
-              return Documents.decode(folder + name, Arrays.copyOf(stored, json.limit()), type);
+              return Arrays.copyOf(stored, json.limit());
             });
   }
 

@@ -29,6 +29,7 @@ import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,6 +40,9 @@ import java.util.Optional;
 final class BackupReconciler {
   /** Progress is stored in this many steps, which bounds the writes to the metadata store. */
   private static final int PROGRESS_STEPS = 100;
+
+  private static final long FREQUENT_SECONDS = 300;
+  private static final int SHARED_SWEEP_BACKUPS_MIN = 10;
 
   private final Cluster cluster;
   private final Catalog catalog;
@@ -255,7 +259,10 @@ final class BackupReconciler {
     targets.requireWritable(backup.target());
     if (backup.phase() == Phase.DELETING) {
       return job.setDelete(
-          ManifestRef.newBuilder().setVolumeId(backup.volumeId()).setBackupId(backup.id()));
+          ManifestRef.newBuilder()
+              .setVolumeId(backup.volumeId())
+              .setBackupId(backup.id())
+              .setSkipSweep(sharesLaterSweep(backup)));
     }
     String parent =
         catalog
@@ -266,6 +273,28 @@ final class BackupReconciler {
             .orElse("");
     return job.setBackup(
         BackupJob.newBuilder().setDraft(backup.manifest().toJson()).setParent(parent));
+  }
+
+  /**
+   * A sweep reads the indexes of all kept backups. Under a frequent schedule that is still running,
+   * only two deletions in each turn of those backups therefore sweep.
+   */
+  private boolean sharesLaterSweep(BackupRecord backup) {
+    Manifest manifest = backup.manifest();
+    if (manifest.content().root().isEmpty()
+        || manifest.intervalSeconds().orElse(Long.MAX_VALUE) > FREQUENT_SECONDS
+        || !catalog.backups.allows(Feature.TOMBSTONE_BUNDLES)) {
+      return false;
+    }
+    List<BackupRecord> kept =
+        catalog
+            .ofVolume(backup.volumeId(), backup.target())
+            .filter(it -> it.good() && it.manifest().schedule().equals(manifest.schedule()))
+            .toList();
+    long recent = cluster.platform().epochMillis() - 3 * FREQUENT_SECONDS * 1000;
+    return kept.size() >= SHARED_SWEEP_BACKUPS_MIN
+        && kept.stream().anyMatch(it -> it.createdMillis() > recent)
+        && Math.floorMod(backup.id().hashCode(), kept.size() / 2) != 0;
   }
 
   /** Such a backup may have been read from a replica that differed from the one that was kept. */

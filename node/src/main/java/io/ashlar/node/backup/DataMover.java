@@ -12,6 +12,7 @@ import io.ashlar.backup.ObjectStore;
 import io.ashlar.backup.Pruner;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.internal.BlockSource;
+import io.ashlar.backup.internal.DocumentCache;
 import io.ashlar.backup.internal.ScratchSpace;
 import io.ashlar.control.v1.BackupJob;
 import io.ashlar.control.v1.FileSystemJob;
@@ -64,6 +65,7 @@ public final class DataMover {
   private static final Logger LOG = LoggerFactory.getLogger(DataMover.class);
   private static final Duration DELETION_POLL = Duration.ofSeconds(3);
 
+  private final DocumentCache documents = new DocumentCache(32 << 20);
   private final LocalReplicas replicas;
   private final PerLoop<Coordinators> coordinators;
   private final ControllerClient controller;
@@ -166,7 +168,9 @@ public final class DataMover {
     try (Dependencies.Call work = dependencies.begin(DependencyProblem.Kind.JOB, name, "run");
         ObjectStore store = new ObservedTarget(credentials, dependencies, work::progress)) {
       Repository repository =
-          TargetStores.repository(store, job.getTarget()).atLevel(featureLevel.getAsInt());
+          TargetStores.repository(store, job.getTarget())
+              .atLevel(featureLevel.getAsInt())
+              .caching(job.hasBackup() || job.hasDelete() ? documents : DocumentCache.NONE);
       if (job.hasBackup()) {
         Manifest made = backUp(repository, job.getBackup(), meter, work::progress);
         return Outcome.done(Optional.of(made), findDamaged(repository, made.volume().id(), meter));
@@ -178,7 +182,12 @@ public final class DataMover {
       } else if (job.hasVerify()) {
         return verify(repository, Manifest.parse(job.getVerify().getJson()), meter);
       }
-      Pruner.delete(repository, job.getDelete().getVolumeId(), job.getDelete().getBackupId());
+      if (job.getDelete().getSkipSweep()) {
+        Pruner.deleteWithoutSweep(
+            repository, job.getDelete().getVolumeId(), job.getDelete().getBackupId());
+      } else {
+        Pruner.delete(repository, job.getDelete().getVolumeId(), job.getDelete().getBackupId());
+      }
       return Outcome.done(Optional.empty(), Map.of());
     }
   }

@@ -144,6 +144,12 @@ public enum Feature {
   /** Each foreground segment names the batch before it, and index pages are salted. */
   LOST_WRITE_DETECTION(6),
 
+  /** A coordinator asks for credit from the reserve of a full pool. */
+  POOL_RESERVE(7),
+
+  /** A target keeps old tombstones in bundles, and frequent deletions share one sweep. */
+  TOMBSTONE_BUNDLES(7),
+
   /** Reserve epochs, and snapshot numbers beyond 23 bits. */
   WIDE_COUNTERS(7),
 
