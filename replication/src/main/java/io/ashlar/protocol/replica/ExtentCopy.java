@@ -38,6 +38,9 @@ final class ExtentCopy {
   interface Deferral {
     Deferral NEVER = (_, _, _, _, ifNot) -> ifNot.run();
 
+    /** Leaves every fetch to a later copy, also those of snapshots. */
+    Deferral ALWAYS = (_, _, _, ifTaken, _) -> ifTaken.run();
+
     void offer(
         SourceLink from,
         long extent,
@@ -164,7 +167,8 @@ final class ExtentCopy {
       write(tombstones(difference, difference.holeMask()), this::written);
       return;
     }
-    Deferral once = difference.snapshot() == 0 ? deferral : Deferral.NEVER;
+    Deferral once =
+        difference.snapshot() == 0 || deferral == Deferral.ALWAYS ? deferral : Deferral.NEVER;
     deferral = Deferral.NEVER;
     once.offer(
         source,
@@ -191,7 +195,9 @@ final class ExtentCopy {
   }
 
   private void fetched(ExtentDifference difference, BlockFetch fetch, Result result) {
-    if (result == Result.NO_SPACE && ++noSpaceRetries <= NO_SPACE_RETRIES_MAX) {
+    if (result == Result.NO_SPACE && !transfer.hasReleased()) {
+      transfer.awaitRelease(this::start);
+    } else if (result == Result.NO_SPACE && ++noSpaceRetries <= NO_SPACE_RETRIES_MAX) {
       // On a full disk, stale blocks would otherwise block their own replacement forever.
       write(tombstones(difference, difference.dataMask()), _ -> transfer.later(this::lookUp));
     } else if (result != Result.OK) {

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -25,6 +26,9 @@ import java.util.function.Consumer;
  */
 final class ExtentSweep {
   private static final int COPIES_MAX = 64;
+
+  /** What live writes may add to the target before the source's next listing shows them. */
+  private static final int SURPLUS_BLOCKS_MAX = 1024;
 
   private final SweepContext context;
   private final ReplicaStore store;
@@ -43,12 +47,27 @@ final class ExtentSweep {
   private long listedEnd;
   private boolean listing;
 
+  /** This pass only frees what the source no longer has, and fetches nothing. */
+  private final boolean releasesOnly;
+
+  /** The most that the target should hold: what it began with, or what the source has. */
+  private long blocksMax;
+
+  private Optional<ExtentSweep> release = Optional.empty();
+
   ExtentSweep(SweepContext context, SweepTransfer transfer, SweepBases bases) {
+    this(context, transfer, bases, false);
+  }
+
+  private ExtentSweep(
+      SweepContext context, SweepTransfer transfer, SweepBases bases, boolean releasesOnly) {
+    this.releasesOnly = releasesOnly;
     this.context = context;
     this.store = context.store();
     this.transfer = transfer;
     this.bases = bases;
     this.window = new SweepWindow(context, transfer, true);
+    this.blocksMax = ownBlocks();
   }
 
   /** Every extent below this is copied and verified. */
@@ -61,7 +80,7 @@ final class ExtentSweep {
   long doneBytes() {
     long copied =
         Math.max(transfer.receivedBytes(), isRebuild() ? estimate.bytesOf(ownBlocks()) : 0);
-    return copied + windowSteps();
+    return copied + windowSteps() + release.map(ExtentSweep::windowSteps).orElse(0L);
   }
 
   long leftBytes() {
@@ -89,7 +108,34 @@ final class ExtentSweep {
     window.plan().dropBlocks();
   }
 
+  /**
+   * In address order, new blocks can arrive before the trims that made space for them. Once the
+   * target outgrows the source or its pool, a second pass therefore runs ahead and frees all it
+   * can.
+   */
+  private boolean awaitsRelease() {
+    if (release.isEmpty()
+        && !releasesOnly
+        && (ownBlocks() > blocksMax + SURPLUS_BLOCKS_MAX || transfer.lackedSpace())) {
+      ExtentSweep ahead = new ExtentSweep(context, transfer, bases, true);
+      ahead.listedEnd = cursor();
+      release = Optional.of(ahead);
+      context.log("event=resync_frees_space from_extent=" + ahead.listedEnd);
+    }
+    if (release.isEmpty() || transfer.hasReleased()) {
+      return false;
+    }
+    release.get().pump();
+    if (release.get().cursor() == ChangedExtents.END) {
+      transfer.released();
+    }
+    return !transfer.hasReleased();
+  }
+
   void pump() {
+    if (awaitsRelease()) {
+      return;
+    }
     boolean allStarted = listed.isEmpty() && listedEnd == ChangedExtents.END;
     if (copying.isEmpty() && (allStarted || !window.hasRoom())) {
       window.endCollecting();
@@ -105,7 +151,11 @@ final class ExtentSweep {
     }
     while (mayCopy() && window.hasRoom() && !listed.isEmpty()) {
       window.plan().visit();
-      copy(listed.poll(), base.version(), weight, window);
+      copy(
+          listed.poll(),
+          base.version(),
+          weight,
+          releasesOnly ? ExtentCopy.Deferral.ALWAYS : window);
     }
     if (transfer.isGranted() && listed.isEmpty() && !listing && listedEnd < ChangedExtents.END) {
       listing = true;
@@ -234,6 +284,7 @@ final class ExtentSweep {
 
   private void enqueue(Sweep.Changes changes, ChangedExtents own) {
     listedEnd = own.end();
+    blocksMax = Math.max(blocksMax, changes.sizes().allBlocks());
     changes
         .page()
         .merge(own, ExtentSweep::preferringData)

@@ -40,6 +40,8 @@ final class SweepTransfer {
   private final List<Behind> behind = new ArrayList<>();
   private final List<Runnable> retries = new ArrayList<>();
   private long grantedBlocks;
+  private final List<Runnable> awaitingRelease = new ArrayList<>();
+  private boolean released;
   private int fetching;
   private long receivedBytes;
   private Outcome outcome = Outcome.OK;
@@ -216,6 +218,25 @@ final class SweepTransfer {
   private Consumer<ReplicaStore.Callback> replacement(BlockRun run) {
     long keepFrom = Address.snapshot(run.firstBlock()) == 0 ? liveFrom : Long.MAX_VALUE;
     return end -> context.store().replace(run, keepFrom, end);
+  }
+
+  /** A write has found the pool full. The step runs once the sweep has freed what it can. */
+  void awaitRelease(Runnable step) {
+    awaitingRelease.add(step);
+  }
+
+  boolean lackedSpace() {
+    return !awaitingRelease.isEmpty();
+  }
+
+  boolean hasReleased() {
+    return released;
+  }
+
+  void released() {
+    released = true;
+    awaitingRelease.forEach(this::later);
+    awaitingRelease.clear();
   }
 
   /** Runs the step at the next tick. */
