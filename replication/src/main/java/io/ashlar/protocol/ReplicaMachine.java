@@ -263,6 +263,7 @@ public final class ReplicaMachine {
       case Sweep.Advance advance -> resync.advance(session, advance);
       case Sweep.ListChanges list -> source.listChanges(session, list);
       case Sweep.Describe describe -> source.describe(session, describe);
+      case Sweep.Reserve reserve -> session.grantFromReserve(reserve);
       case Sweep.Locate locate -> source.locate(session, locate);
       case Sweep.Compare compare -> source.compare(session, compare);
     }

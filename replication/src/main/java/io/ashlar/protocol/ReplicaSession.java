@@ -1,14 +1,23 @@
 package io.ashlar.protocol;
 
+import io.ashlar.block.BlockKind;
+import io.ashlar.block.BlockRun;
+import io.ashlar.block.BlockSeal;
 import io.ashlar.env.Link;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;
+import io.ashlar.store.internal.SpaceUse;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Done;
 import io.ashlar.wire.Message.Outcome;
+import io.ashlar.wire.internal.Sweep;
+import java.util.List;
 
 /**
  * A replica's end of one connection, with credit-based flow control: space is reserved before it is
@@ -30,6 +39,11 @@ public final class ReplicaSession {
    */
   private static final int HEADROOM_BLOCKS = 2 * Blocks.EXTENT_BLOCKS;
 
+  /**
+   * Enough to mount XFS, which clears 2 MiB of its log. More is granted while the reserve is ample.
+   */
+  private static final int ALLOWANCE_BLOCKS_MIN = 768;
+
   private final Link<Message> link;
   private final ReplicaStore store;
 
@@ -39,6 +53,11 @@ public final class ReplicaSession {
   private final IoOwner owner;
   private long granted;
   private long used;
+  private long grantedAhead;
+
+  /** The new blocks that it has had from the reserve. */
+  private int allowanceUsed;
+
   private boolean ended;
 
   public ReplicaSession(Link<Message> link, ReplicaStore store, CoordinatorRef from) {
@@ -88,13 +107,75 @@ public final class ReplicaSession {
   public void grant() {
     int step = CREDIT_STEP_BLOCKS;
     while (!ended && granted - used < CREDIT_WINDOW_BLOCKS && step >= CREDIT_STEP_BLOCKS_MIN) {
-      if (store.reserve(step + HEADROOM_BLOCKS)) {
+      if (store.reserve(step + HEADROOM_BLOCKS, SpaceUse.GROWTH)) {
         store.unreserve(HEADROOM_BLOCKS);
         granted += step;
+        grantedAhead += step;
+        allowanceUsed = Math.max(0, allowanceUsed - step);
       } else {
         step /= 2;
       }
     }
+  }
+
+  /**
+   * Grants the credit for one write from the reserve of a full pool: for any overwrite, and for a
+   * limited number of new blocks. The response carries the credit, whether or not it has grown.
+   */
+  @Internal
+  public void grantFromReserve(Sweep.Reserve request) {
+    long end = Blocks.blocksIn(store.meta().sizeBytes());
+    if (from == null || request.firstBlock() > end - request.blocks()) {
+      done(request.request(), Outcome.OK, 0);
+      return;
+    }
+    // Retransmitted writes are applied without credit, but the coordinator counts them.
+    long uncounted = Math.max(0, request.spent() - used);
+    granted += uncounted;
+    used += uncounted;
+    store.peekOwn(
+        request.firstBlock(),
+        request.blocks(),
+        (result, stored) -> {
+          if (result == ReplicaStore.Result.OK && !ended) {
+            grantFor(stored);
+          }
+          done(request.request(), Outcome.OK, 0);
+        });
+  }
+
+  private void grantFor(BlockRun stored) {
+    List<Snapshot> snapshots = store.snapshots();
+    long kept = snapshots.isEmpty() ? Version.NONE : snapshots.getLast().version();
+    int added = 0;
+    boolean compressed = false;
+    for (int i = 0; i < stored.count(); i++) {
+      if (stored.kinds()[i] != BlockKind.DATA || stored.versions()[i] <= kept) {
+        added++;
+      } else if (stored.seals() != null) {
+        compressed |= BlockSeal.lengthOf(stored.seals()[i]) < Blocks.BLOCK_BYTES;
+      }
+    }
+    int missing = (int) Math.max(0, stored.count() - (granted - used));
+    boolean reserved =
+        added == 0
+            ? store.reserve(missing, compressed ? SpaceUse.COPY : SpaceUse.OVERWRITE)
+            : reserveAllowance(missing, added);
+    if (reserved) {
+      granted += missing;
+    }
+  }
+
+  private boolean reserveAllowance(int blocks, int added) {
+    int total = allowanceUsed + added;
+    int headroom = HEADROOM_BLOCKS + (total > ALLOWANCE_BLOCKS_MIN ? 3 * total : 0);
+    SpaceUse use = grantedAhead < CREDIT_WINDOW_BLOCKS ? SpaceUse.MOUNT : SpaceUse.ALLOWANCE;
+    if (total > CREDIT_WINDOW_BLOCKS || !store.reserve(blocks + headroom, use)) {
+      return false;
+    }
+    store.unreserve(headroom);
+    allowanceUsed = total;
+    return true;
   }
 
   /**

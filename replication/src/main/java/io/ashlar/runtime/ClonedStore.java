@@ -26,6 +26,7 @@ import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.internal.Layers;
+import io.ashlar.store.internal.SpaceUse;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -519,6 +520,16 @@ final class ClonedStore implements ReplicaStore {
   @Override
   public boolean reserve(int blocks) {
     return own.reserve(blocks);
+  }
+
+  @Override
+  public boolean reserve(int blocks, SpaceUse use) {
+    return own.reserve(blocks, use);
+  }
+
+  @Override
+  public void peekOwn(long firstBlock, int count, ReadCallback done) {
+    own.peek(firstBlock, count, done);
   }
 
   @Override

@@ -24,6 +24,7 @@ import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.internal.RangeUsage;
+import io.ashlar.store.internal.SpaceUse;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache.Need;
 import io.ashlar.store.map.NodeWord;
@@ -121,7 +122,12 @@ public final class LogReplica implements ReplicaStore {
 
   @Override
   public boolean reserve(int blocks) {
-    if (state.isDeleted() || !owner.reserve(blocks)) {
+    return reserve(blocks, SpaceUse.OVERWRITE);
+  }
+
+  @Override
+  public boolean reserve(int blocks, SpaceUse use) {
+    if (state.isDeleted() || !owner.reserve(blocks, use)) {
       return false;
     }
     reservedBlocks += blocks;

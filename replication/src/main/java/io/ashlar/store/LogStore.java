@@ -19,6 +19,7 @@ import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.DiskActivity;
 import io.ashlar.store.internal.DiskScheduler;
 import io.ashlar.store.internal.NodeBudget;
+import io.ashlar.store.internal.SpaceUse;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.log.TailMarks;
 import io.ashlar.store.map.MapCache;
@@ -285,6 +286,13 @@ public final class LogStore implements StoreEngine {
   }
 
   boolean reserve(int blocks) {
+    return reserve(blocks, SpaceUse.OVERWRITE);
+  }
+
+  boolean reserve(int blocks, SpaceUse use) {
+    if (blocks > 0 && blocks > io.freeBlocks() - budget.floorBlocks(use)) {
+      return false;
+    }
     return budget.reserve(blocks, engine.reclaimer.units());
   }
 

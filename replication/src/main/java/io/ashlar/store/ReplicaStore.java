@@ -13,6 +13,7 @@ import io.ashlar.store.internal.DiskScheduler;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.internal.MonitoredDisk;
+import io.ashlar.store.internal.SpaceUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,17 @@ public interface ReplicaStore {
    * Returns false if only the space for trims, metadata and garbage collection is left.
    */
   boolean reserve(int blocks);
+
+  /** Like {@link #reserve(int)}, but leaves the part of the disks' reserve that this use must. */
+  default boolean reserve(int blocks, SpaceUse use) {
+    return reserve(blocks);
+  }
+
+  /** Like {@link #peek}, without the blocks that a clone reads from its source. */
+  @Internal
+  default void peekOwn(long firstBlock, int count, ReadCallback done) {
+    peek(firstBlock, count, done);
+  }
 
   /** Releases an unused reservation. */
   void unreserve(int blocks);

@@ -52,7 +52,8 @@ public enum Command {
   LOCATED(46),
   COMPARE(47),
   COMPARED(48),
-  FLUSH_NOTICE(49);
+  FLUSH_NOTICE(49),
+  RESERVE(50);
 
   private static final Command[] BY_CODE = new Command[values().length + 1];
 

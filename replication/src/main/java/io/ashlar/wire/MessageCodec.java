@@ -348,6 +348,7 @@ public final class MessageCodec {
           DESCRIBED,
           LOCATE,
           LOCATED,
+          RESERVE,
           COMPARE,
           COMPARED ->
           SweepCodec.read(header, in);

@@ -76,6 +76,10 @@ final class SweepCodec {
         to.i64(m.extent()).i64(m.mask());
         yield Command.LOCATE;
       }
+      case Sweep.Reserve m -> {
+        to.i64(m.firstBlock()).i32(m.blocks()).i64(m.spent());
+        yield Command.RESERVE;
+      }
       case Sweep.Located m -> {
         to.i32(m.cachedExtents()).i32(m.positions().requestPages()).i64(m.positions().mask());
         Arrays.stream(m.positions().pages())
@@ -138,11 +142,21 @@ final class SweepCodec {
       case DESCRIBED ->
           new Sweep.Described(request, in.i64(), in.i32(), new ExtentLayers(in.i64(), layers(in)));
       case LOCATE -> new Sweep.Locate(request, epoch, extentAddress(in), in.i64());
+      case RESERVE -> reserve(request, epoch, in);
       case LOCATED -> new Sweep.Located(request, natural(in), positions(in));
       case COMPARE -> new Sweep.Compare(request, epoch, extent(in), window(in), in.snapshots());
       case COMPARED -> compared(request, in);
       default -> throw new FrameException(header.command() + " is not part of a sweep");
     };
+  }
+
+  private static Sweep.Reserve reserve(long request, int epoch, BodyReader in)
+      throws FrameException {
+    long firstBlock = between(in, 0, ChangedExtents.END * EXTENT_BLOCKS - 1);
+    int blocks = in.i32();
+    require(blocks > 0 && blocks <= Sweep.Reserve.BLOCKS_MAX, "a write of %s blocks", blocks);
+    return new Sweep.Reserve(
+        request, epoch, firstBlock, blocks, between(in, 0, Long.MAX_VALUE / 2));
   }
 
   private static int window(BodyReader in) throws FrameException {

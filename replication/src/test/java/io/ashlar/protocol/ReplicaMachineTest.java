@@ -245,6 +245,7 @@ final class ReplicaMachineTest {
     Link<Message> gone = link();
     session = connect(gone);
     when(store.reserve(anyInt())).thenReturn(true);
+    when(store.reserve(anyInt(), any())).thenReturn(true);
     receive(renew(1));
     verify(gone, never()).close();
     machine.fence(seal(Optional.empty()), Timing.LEASE_MAX * 2, sent::add);

@@ -27,6 +27,7 @@ final class ReplicaSessionTest {
     freeBlocks = free;
     ReplicaStore store = mock(ReplicaStore.class);
     when(store.reserve(anyInt())).thenAnswer(call -> reserve(call.getArgument(0)));
+    when(store.reserve(anyInt(), any())).thenAnswer(call -> reserve(call.getArgument(0)));
     doAnswer(call -> freeBlocks += call.<Integer>getArgument(0)).when(store).unreserve(anyInt());
     @SuppressWarnings("unchecked") // of messages, as all that is sent here
     Link<Message> link = mock(Link.class);

@@ -20,6 +20,7 @@ final class LiveCluster {
   final DiskProfile disk;
   final LinkProfile link;
   final int featureLevel;
+  final long diskBytes;
   final Timing timing;
   final List<LiveNode> nodes = new ArrayList<>();
   private final List<String> log = new ArrayList<>();
@@ -45,6 +46,17 @@ final class LiveCluster {
       LinkProfile link,
       int featureLevel,
       long resyncExtentsPerSecond) {
+    this(rng, disk, link, featureLevel, resyncExtentsPerSecond, 256L << 20);
+  }
+
+  LiveCluster(
+      SimRng rng,
+      DiskProfile disk,
+      LinkProfile link,
+      int featureLevel,
+      long resyncExtentsPerSecond,
+      long diskBytes) {
+    this.diskBytes = diskBytes;
     this.rng = rng;
     this.disk = disk;
     this.link = link;

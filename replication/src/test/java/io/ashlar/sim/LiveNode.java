@@ -46,7 +46,7 @@ final class LiveNode {
   long planBytesMax = Long.MAX_VALUE;
 
   private final LiveCluster cluster;
-  private final SimMedium medium = new SimMedium(256L << 20);
+  private final SimMedium medium;
   private final Roster roster = new SimRoster().copy();
   private final ServiceQueue network = new ServiceQueue();
   private final List<End> ends = new ArrayList<>();
@@ -56,6 +56,7 @@ final class LiveNode {
 
   LiveNode(LiveCluster cluster, int index) {
     this.cluster = cluster;
+    this.medium = new SimMedium(cluster.diskBytes);
     this.id = new NodeId("n" + index);
     this.replica = index + 1L;
   }

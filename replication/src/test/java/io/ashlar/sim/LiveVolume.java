@@ -65,6 +65,8 @@ final class LiveVolume implements RecordStore {
   private boolean ended;
 
   private int outstanding;
+  private boolean mayBeRefused;
+  private boolean refused;
   long writtenBytes;
   ReadRouting reads = new ReadRouting(ReadRouting.Policy.ZONE, Map.of());
   private Runnable onCompletion = () -> {};
@@ -323,6 +325,21 @@ final class LiveVolume implements RecordStore {
     submit(BlockRequest.Kind.WRITE, first, blocks, payload);
   }
 
+  /** Writes and waits. Returns false if a pool was full. */
+  boolean tryWrite(long first, int blocks) {
+    Map<Long, Long> before = new HashMap<>(content.subMap(first, first + blocks));
+    mayBeRefused = true;
+    write(first, blocks);
+    awaitRequests(30);
+    mayBeRefused = false;
+    if (refused) {
+      content
+          .subMap(first, first + blocks)
+          .replaceAll((block, _) -> before.getOrDefault(block, 0L));
+    }
+    return !refused;
+  }
+
   void trim(long first, long blocks) {
     content.subMap(first, first + blocks).replaceAll((_, _) -> 0L);
     submit(BlockRequest.Kind.TRIM, first, blocks, null);
@@ -343,7 +360,8 @@ final class LiveVolume implements RecordStore {
             false,
             payload,
             (status, data) -> {
-              cluster.expect(status == BlockRequest.Status.OK, "a request failed");
+              refused = mayBeRefused && status == BlockRequest.Status.NO_SPACE;
+              cluster.expect(status == BlockRequest.Status.OK || refused, "a request failed");
               outstanding--;
               if (data != null) {
                 for (int i = 0; i < blocks; i++) {

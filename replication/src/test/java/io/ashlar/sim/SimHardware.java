@@ -75,6 +75,9 @@ final class SimHardware {
         && (message instanceof Sweep.Locate || message instanceof Sweep.Located)) {
       throw new SimFailure("0.4.0 cannot decode " + message);
     }
+    if (!Feature.POOL_RESERVE.enabledAt(featureLevel) && message instanceof Sweep.Reserve) {
+      throw new SimFailure("a reserve is asked for at feature level " + featureLevel);
+    }
     if (!Feature.REPLICA_COMPARISON.enabledAt(featureLevel) && message instanceof Sweep.Compare) {
       throw new SimFailure("0.5.0 cannot decode " + message);
     }

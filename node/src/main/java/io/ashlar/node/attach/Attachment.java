@@ -150,9 +150,7 @@ final class Attachment {
     this.sectorBytes = view.getSectorBytes() == 0 ? Blocks.BLOCK_BYTES : view.getSectorBytes();
     this.device =
         new AttachedDevice(
-            view.getReadOnly(),
-            sectorBytes,
-            view.getMounted() ? Optional.of(new SpaceWait(context.clock, loop)) : Optional.empty());
+            view.getReadOnly(), sectorBytes, Optional.of(new SpaceWait(context.clock, loop)));
     this.fair = new FairDevice(device, loop);
     this.exported =
         loop.equals(context.storeLoop) ? fair : new CrossLoopDevice(fair, loop, context.storeLoop);

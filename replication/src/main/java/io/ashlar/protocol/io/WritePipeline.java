@@ -47,6 +47,7 @@ public final class WritePipeline {
   private static final IssueListener NO_LISTENER = (firstBlock, blocks) -> {};
 
   private final CoordinatorContext context;
+  private final ReserveRequests reserve;
   private final VolumeCodec codec;
   private final IoFailureLog failures;
   private final Finished finished;
@@ -83,6 +84,7 @@ public final class WritePipeline {
       Finished finished,
       StreamListener streamListener) {
     this.context = context;
+    this.reserve = new ReserveRequests(context);
     this.codec = codec;
     this.failures = failures;
     this.finished = finished;
@@ -233,8 +235,8 @@ public final class WritePipeline {
 
   /**
    * Checks that every member has granted enough credit (I18). Members grant eagerly, so one that is
-   * still short after another renewal is full. Trims always pass: they free space, and
-   * retransmissions can make the credit negative.
+   * still short after another renewal is full, and may have credit from its reserve. Trims always
+   * pass: they free space, and retransmissions can make the credit negative.
    */
   private Space space(WriteOp op) {
     if (op.creditBlocks() == 0) {
@@ -249,6 +251,8 @@ public final class WritePipeline {
       }
       if (!member.credit().isFinalFor(op)) {
         member.credit().requestFor(op);
+        space = Space.WAIT;
+      } else if (!reserve.isAnswered(member, op)) {
         space = Space.WAIT;
       } else if ((context.sets().requiredMask() & member.bit()) != 0) {
         failures.outOfSpace(member, context.now());

@@ -1,5 +1,7 @@
 package io.ashlar.protocol.peer;
 
+import io.ashlar.model.internal.Internal;
+
 /**
  * Credit-based flow control: the blocks that a member has reserved for this connection (I18). Lease
  * renewals double as requests for more. Loop thread only.
@@ -21,6 +23,11 @@ public final class SpaceCredit {
 
   public long availableBlocks() {
     return granted - spent;
+  }
+
+  @Internal
+  public long spentBlocks() {
+    return spent;
   }
 
   public void spend(int blocks) {

@@ -5,12 +5,14 @@ import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
 import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.internal.JoinedReads;
+import io.ashlar.store.internal.SpaceUse;
 import io.ashlar.store.internal.WriteCause;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.map.Hold;
@@ -181,13 +183,33 @@ public final class LogIo implements ReplicaIo {
       boolean reserved,
       Hold hold,
       ReplicaStore.Callback done) {
+    appendRun(replica, entries, reserved, SpaceUse.COPY, hold, done);
+  }
+
+  @Override
+  @Internal
+  public void appendRepair(
+      OpenReplica replica, RunEntries entries, Hold hold, ReplicaStore.Callback done) {
+    appendRun(replica, entries, false, SpaceUse.OVERWRITE, hold, done);
+  }
+
+  private void appendRun(
+      OpenReplica replica,
+      RunEntries entries,
+      boolean reserved,
+      SpaceUse use,
+      Hold hold,
+      ReplicaStore.Callback done) {
     engine.defragmenter.written(replica.content().number(), !reserved);
     if (reserved) { // only live writes have a reservation
       engine.scheduler.clientActive();
     }
     LogEntry[] array = entries.entries();
     int dataBlocks = RunEntries.countBlocks(array);
-    if (!reserved && dataBlocks > 0 && dataBlocks > freeBlocks() && !status.isFailed()) {
+    if (!reserved
+        && dataBlocks > 0
+        && dataBlocks > freeBlocks() - budget.floorBlocks(use)
+        && !status.isFailed()) {
       hold.release();
       entries.run().release();
       status.later(done, Result.NO_SPACE);

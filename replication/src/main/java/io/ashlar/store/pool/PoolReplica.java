@@ -26,6 +26,7 @@ import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.internal.MonitoredDisk;
 import io.ashlar.store.internal.RangeUsage;
+import io.ashlar.store.internal.SpaceUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -427,7 +428,12 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public boolean reserve(int blocks) {
-    return reservation.reserve(blocks);
+    return reserve(blocks, SpaceUse.OVERWRITE);
+  }
+
+  @Override
+  public boolean reserve(int blocks, SpaceUse use) {
+    return reservation.reserve(blocks, use);
   }
 
   @Override

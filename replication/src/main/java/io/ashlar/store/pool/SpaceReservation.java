@@ -3,6 +3,7 @@ package io.ashlar.store.pool;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.store.LogReplica;
+import io.ashlar.store.internal.SpaceUse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ final class SpaceReservation {
 
   /** Extends the current reservation to a disk, or marks the disk as full. */
   void add(PoolDisk disk, LogReplica part) {
-    if (blocks == 0 || part.reserve(blocks)) {
+    if (blocks == 0 || part.reserve(blocks, SpaceUse.GROWTH)) {
       reserving.put(disk, part);
     } else {
       full.put(disk, part);
@@ -57,11 +58,11 @@ final class SpaceReservation {
     before.forEach(this::add);
   }
 
-  boolean reserve(int more) {
+  boolean reserve(int more, SpaceUse use) {
     List<PoolDisk> asked = new ArrayList<>();
     List<PoolDisk> refusing = new ArrayList<>();
     for (Map.Entry<PoolDisk, LogReplica> each : reserving.entrySet()) {
-      if (each.getValue().reserve(more)) {
+      if (each.getValue().reserve(more, use)) {
         asked.add(each.getKey());
       } else {
         refusing.add(each.getKey());

@@ -88,6 +88,6 @@ public final class RepairWrite {
       }
     }
     io.counters().repaired(repaired);
-    io.appendRun(replica, entries, false, hold, done);
+    io.appendRepair(replica, entries, hold, done);
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.store.replica;
 
+import io.ashlar.model.internal.Internal;
+import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.StoreCounters;
@@ -38,4 +40,11 @@ public interface ReplicaIo {
 
   /** Completes in a later loop iteration, with FAILED if the disk has failed by then. */
   void completeLater(Callback done);
+
+  /** Like an unreserved {@link #appendRun}, but it may use all of the disk's reserve. */
+  @Internal
+  default void appendRepair(
+      OpenReplica replica, RunEntries entries, Hold hold, ReplicaStore.Callback done) {
+    appendRun(replica, entries, false, hold, done);
+  }
 }

@@ -4,6 +4,8 @@ import static io.ashlar.model.Invariants.check;
 import static io.ashlar.store.segment.Segments.UNITS_PER_PAGE;
 
 import io.ashlar.model.internal.IndexReserve;
+import io.ashlar.model.internal.Internal;
+import io.ashlar.store.internal.SpaceUse;
 
 /**
  * Admission control for thin provisioning: counts live, queued and reserved space in units of 16
@@ -81,6 +83,12 @@ public final class SpaceBudget {
     }
     reserved += blocks;
     return true;
+  }
+
+  /** The free blocks that this use must leave. */
+  @Internal
+  public long floorBlocks(SpaceUse use) {
+    return use.floorBlocks(capacityBlocks(), replicas);
   }
 
   public void unreserve(int blocks) {

@@ -92,6 +92,17 @@ public sealed interface Sweep extends Message {
       implements Sweep {}
 
   /**
+   * From feature level 7. Asks a member whose pool is full for the credit of one write. The
+   * response is {@link Message.Done}.
+   *
+   * @param spent the credit that the coordinator has used on this connection
+   */
+  record Reserve(long request, int epoch, long firstBlock, int blocks, long spent)
+      implements Request {
+    public static final int BLOCKS_MAX = 256;
+  }
+
+  /**
    * From feature level 5.
    *
    * @param extent of the volume, or its address in a snapshot

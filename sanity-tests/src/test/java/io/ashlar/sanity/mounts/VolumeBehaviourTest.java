@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.csi.v1.Snapshot;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
-import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -206,12 +205,12 @@ final class VolumeBehaviourTest extends VolumeScenario {
       }
     }
     for (PodVolume volume : volumes) {
-      try {
-        restartPod(volume);
-      } catch (StatusRuntimeException full) {
-        System.out.println("while the pool is full: " + full.getMessage());
-      }
+      stop(volume, NODE);
+      var _ = start(volume, NODE);
+      assertFiles(volume);
     }
+    sh(ballast, "dd if=/dev/urandom of=$pod bs=1M count=32 oflag=direct conv=notrunc,fsync");
+    cluster.awaitText("/status", "Its largest volumes");
 
     sh(ballast, "blkdiscard $pod");
     for (PodVolume volume : volumes) {

@@ -14,6 +14,7 @@ import io.ashlar.model.internal.DiskClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Problems of nodes, disks and the cluster as a whole. Pure. */
 final class Findings {
@@ -81,10 +82,13 @@ final class Findings {
                 Action.Verb.CLUSTER_RECOVER.with()));
   }
 
-  static List<Finding> ofReachableNode(NodeStatus node) {
+  /**
+   * @param largest names the volumes that hold the most of a pool; empty if that is unknown
+   */
+  static List<Finding> ofReachableNode(NodeStatus node, Function<PoolId, String> largest) {
     NodeId id = node.id();
     List<Finding> findings = new ArrayList<>();
-    node.record().pools().forEach(pool -> ofPool(id, pool).ifPresent(findings::add));
+    node.record().pools().forEach(pool -> ofPool(id, pool, largest).ifPresent(findings::add));
     if (node.record().scheduling() != Scheduling.ACTIVE) {
       findings.add(
           new Finding(
@@ -98,7 +102,8 @@ final class Findings {
     return findings;
   }
 
-  private static Optional<Finding> ofPool(NodeId node, PoolState pool) {
+  private static Optional<Finding> ofPool(
+      NodeId node, PoolState pool, Function<PoolId, String> largest) {
     if (pool.failed()) {
       return Optional.of(
           new Finding(
@@ -117,8 +122,11 @@ final class Findings {
             new Finding(
                 Severity.WARNING,
                 FindingCode.POOL_NEARLY_FULL,
-                "The pool of node %s is %d%% full."
-                    .formatted(new PoolId(node, pool.name()), percent),
+                "The pool of node %s is %d%% full.%s"
+                    .formatted(
+                        new PoolId(node, pool.name()),
+                        percent,
+                        largest.apply(new PoolId(node, pool.name()))),
                 "Delete snapshots or volumes, run fstrim, or add a disk.",
                 addDisk(new PoolId(node, pool.name()))));
   }

@@ -261,7 +261,8 @@ public final class StatusService {
 
   private List<Finding> findingsOf(NodeStatus node) {
     if (node.reachable()) {
-      return Findings.ofReachableNode(node);
+      return Findings.ofReachableNode(
+          node, pool -> new LargestVolumes(cluster, lookups.get()::displayName).in(pool));
     }
     List<VolumeRecord> volumes =
         cluster.volumesOn(node.id()).stream().map(Versioned::value).toList();

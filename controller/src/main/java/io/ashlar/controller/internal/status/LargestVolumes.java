@@ -1,0 +1,44 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.controller.internal.space.ByteText;
+import io.ashlar.controller.internal.space.PoolId;
+import io.ashlar.controller.internal.space.ReplicaSizes;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.Member;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Names the volumes that hold the most of a pool. */
+record LargestVolumes(Cluster cluster, Function<VolumeRecord, String> name) {
+  private static final int NAMED_MAX = 3;
+
+  private record Holder(VolumeRecord volume, long bytes) {}
+
+  /** A sentence with a leading space; empty if no node has reported a size. */
+  String in(PoolId pool) {
+    ReplicaSizes sizes = ReplicaSizes.observedBy(cluster.nodes());
+    List<Holder> holders = new ArrayList<>();
+    for (Versioned<VolumeRecord> stored : cluster.volumesOn(pool.node())) {
+      VolumeRecord volume = stored.value();
+      for (Member member : volume.replicas()) {
+        long bytes = sizes.of(member, volume.id()).map(ReplicaSizes.Size::atMostBytes).orElse(0L);
+        if (bytes > 0 && PoolId.of(member).equals(pool)) {
+          holders.add(new Holder(volume, bytes));
+        }
+      }
+    }
+    if (holders.isEmpty()) {
+      return "";
+    }
+    return holders.stream()
+        .sorted(Comparator.comparingLong(Holder::bytes).reversed())
+        .limit(NAMED_MAX)
+        .map(it -> "%s (%s)".formatted(name.apply(it.volume), ByteText.of(it.bytes)))
+        .collect(Collectors.joining(", ", " Its largest volumes, with their snapshots: ", "."));
+  }
+}
