@@ -7,6 +7,7 @@ import type { Condition } from "./tone";
 const STATES: Record<Volume["state"], Condition> = {
   DataLost: { label: "Data lost", tone: "critical" },
   ReplicasDiffer: { label: "Replicas differ", tone: "critical" },
+  Quarantined: { label: "Quarantined", tone: "critical" },
   Blocked: { label: "Blocked", tone: "critical" },
   OutOfSpace: { label: "Out of space", tone: "critical" },
   Stalled: { label: "Stalled", tone: "critical" },

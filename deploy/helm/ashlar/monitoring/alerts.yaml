@@ -61,6 +61,15 @@ groups:
             A replica of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             has corrupt blocks that no other replica has repaired.
           runbook_url: docs/reference/findings.md#corruptblocks
+      - alert: AshlarVolumeQuarantined
+        expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="Quarantined"})
+        labels: {severity: critical}
+        annotations:
+          summary: A volume or one of its replicas is quarantined
+          description: >-
+            Volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            has crashed a node daemon repeatedly, or its record is invalid.
+          runbook_url: docs/reference/findings.md#volumequarantined
       - alert: AshlarVolumeReplicasDiffer
         expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="ReplicasDiffer"})
         labels: {severity: critical}

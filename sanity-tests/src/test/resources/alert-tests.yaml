@@ -70,6 +70,7 @@ tests:
       - {series: 'ashlar_volume_problem{volume="w", problem="CorruptBlocks"}', values: '1x6'}
       - {series: 'ashlar_volume_problem{volume="w", problem="Unverified"}', values: '1x6'}
       - {series: 'ashlar_volume_problem{volume="w", problem="ReplicasDiffer"}', values: '1x6'}
+      - {series: 'ashlar_volume_problem{volume="w", problem="Quarantined"}', values: '1x6'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 6m
@@ -83,6 +84,7 @@ tests:
           - {labels: '{alertname="AshlarVolumeCorrupt"}', value: 1}
           - {labels: '{alertname="AshlarVolumeUnverified"}', value: 1}
           - {labels: '{alertname="AshlarVolumeReplicasDiffer"}', value: 1}
+          - {labels: '{alertname="AshlarVolumeQuarantined"}', value: 1}
 
   - name: a pool fills up
     interval: 1m

@@ -9,6 +9,7 @@ import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.agent.Enrolment;
 import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.agent.SeenStoreAge;
+import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.gateway.GatewayFiles;
 import io.ashlar.node.internal.network.StorageNetwork;
 import io.ashlar.tls.Tls;
@@ -26,9 +27,11 @@ final class ClusterConnections implements AutoCloseable {
   final StorageNetwork network;
   private final Optional<Enrolment> enrolment;
   private final RegisterRequest registration;
+  private final CrashFile crashes;
 
   ClusterConnections(NodeResources node, Telemetry telemetry, NodeMemory memory, String version)
       throws IOException, InterruptedException {
+    this.crashes = node.crashes;
     this.setup = new ControlPlaneSetup(node.config, node.stateDir);
     this.enrolment = setup.enrolment();
     this.tls = enrolment.map(Enrolment::tls);
@@ -57,6 +60,7 @@ final class ClusterConnections implements AutoCloseable {
                 .and(memory)
                 .and(telemetry.progress)
                 .and(network)
+                .and(node.crashes)
                 .and(node.tag)
                 .and(node.shutdown)
                 .and(enrolment.isPresent() ? enrolment.get() : HeartbeatListener.NONE));
@@ -68,8 +72,12 @@ final class ClusterConnections implements AutoCloseable {
     return registration.getDiskClusterId();
   }
 
-  /** Ends the heartbeats, and tells the controllers why. Blocks. */
-  void reportFailedStart(String reason) {
+  /**
+   * Notes the part that threw, if any, ends the heartbeats, and tells the controllers why. Blocks.
+   */
+  void reportFailedStart(Exception failure) {
+    crashes.note(failure);
+    String reason = Remedies.explain(failure);
     controller.close();
     FailedStarts.report(
         FailedStart.newBuilder().setNode(registration).setReason(reason).build(),

@@ -129,7 +129,7 @@ final class Engine implements AutoCloseable {
                 new ControllerRecords(controller, transport, own),
                 home.pool())
             .spreadingOver(linkLoops, linkTransports, REQUESTS_BETWEEN_MOVES);
-    return new VolumeLoop(own, new Coordinators(ports, pools.router));
+    return new VolumeLoop(own, new Coordinators(ports, pools.router, node.crashes.atStart));
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.ashlar.node;
 
 import io.ashlar.model.internal.Feature;
 import io.ashlar.node.admin.DisksService;
-import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.internal.health.NewDiskNotes;
 import io.ashlar.node.kubelet.RegistrationOptions;
 import io.ashlar.node.pool.Opening;
@@ -48,7 +47,7 @@ final class NodeDaemon implements AutoCloseable {
       return new NodeDaemon(config, connected);
     } catch (IOException | RuntimeException failed) {
       if (connected.get() != null) {
-        connected.get().reportFailedStart(Remedies.explain(failed));
+        connected.get().reportFailedStart(failed);
       }
       throw failed;
     }
@@ -132,6 +131,7 @@ final class NodeDaemon implements AutoCloseable {
   public void close() {
     LOG.info("event=stopping");
     engine.pools.router.prepareNodeStop();
+    node.crashes.retryAtNextStart();
     // The kubelet stops this daemon as soon as the volumes are unpublished, and unstages them next.
     if (node.shutdown.isDelayed()) {
       var _ = mounts.local.awaitUnstaged(UNSTAGE_TIMEOUT);

@@ -6,6 +6,7 @@ import io.ashlar.env.Clock;
 import io.ashlar.env.Rng;
 import io.ashlar.internal.progress.Dependencies;
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.net.Bugs;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ClusterFeatureLevel;
 import io.ashlar.node.disk.internal.ClassDirectories;
@@ -29,6 +30,7 @@ final class NodeResources implements AutoCloseable {
   final Clock clock = Host.clock();
   final Dependencies dependencies = new Dependencies(clock::nanos);
   final StateDir stateDir;
+  final CrashFile crashes;
   final DataLoops loops;
   final DataLoop storeLoop;
 
@@ -57,6 +59,8 @@ final class NodeResources implements AutoCloseable {
   NodeResources(NodeConfig config) throws IOException {
     this.config = config;
     this.stateDir = StateDir.open(config.stateDir(), rng);
+    this.crashes = new CrashFile(stateDir.path());
+    Bugs.beforeHalt(crashes::note);
     this.directories = new ClassDirectories(config.stateDir());
     this.classesInUse = directories.inUse();
     boolean onePool = classesInUse.isEmpty() && config.disks().classRules().isEmpty();

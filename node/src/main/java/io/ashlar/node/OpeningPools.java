@@ -21,6 +21,7 @@ final class OpeningPools {
   /** Coordinators would evict the replicas of a class that is only a little slower. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
+  private boolean diskQuarantined;
   private final Map<String, Opening<NodeDisks>> pending = new HashMap<>();
   private final BlockingQueue<String> finished = new LinkedBlockingQueue<>();
 
@@ -63,10 +64,15 @@ final class OpeningPools {
     // As with one class, a node that can open none of its disks has probably lost a mount.
     Optional<IOException> refusal =
         pools.values().stream().flatMap(it -> it.refusal().stream()).findFirst();
-    if (refusal.isPresent() && !anyWorks(pools)) {
+    if (refusal.isPresent() && !anyWorks(pools) && !diskQuarantined) {
       throw refusal.get();
     }
     return pools;
+  }
+
+  /** That explains a node without a working pool, which then serves from other nodes' replicas. */
+  void noteQuarantinedDisk() {
+    diskQuarantined = true;
   }
 
   private static boolean anyWorks(Map<String, NodeDisks> pools) {

@@ -1,6 +1,7 @@
 package io.ashlar.node;
 
 import io.ashlar.control.v1.AdoptRequest;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
 import io.ashlar.model.internal.Feature;
@@ -102,6 +103,10 @@ final class PendingDisks {
     }
     Map<String, DiskOpening> postponed = new TreeMap<>();
     OpeningPools pending = new OpeningPools();
+    if (node.crashes.atStart.quarantined().stream()
+        .anyMatch(it -> it.culprit().kind() == Culprit.Kind.DISK)) {
+      pending.noteQuarantinedDisk();
+    }
     for (Map.Entry<String, DiskOpening> each : located.entrySet()) {
       String name = each.getKey();
       // A class that has a disk proves the level, even if the state directory was lost.
@@ -121,13 +126,14 @@ final class PendingDisks {
       NodeResources node, NodeMemory memory, String clusterId, String diskClass) {
     NodeResources.Store store = node.store(diskClass);
     return new DiskOpening(
-        node.directories.of(diskClass),
-        node.config.disks().within(memory).on(() -> node.loops.nextDiskLoop(diskClass)),
-        new DiskOpening.Owner(clusterId, node.config.node(), diskClass),
-        node.rng::nextLong,
-        store.home().pool(),
-        store.home().loop(),
-        store.memory(),
-        node.level::current);
+            node.directories.of(diskClass),
+            node.config.disks().within(memory).on(() -> node.loops.nextDiskLoop(diskClass)),
+            new DiskOpening.Owner(clusterId, node.config.node(), diskClass),
+            node.rng::nextLong,
+            store.home().pool(),
+            store.home().loop(),
+            store.memory(),
+            node.level::current)
+        .without(node.crashes.atStart);
   }
 }

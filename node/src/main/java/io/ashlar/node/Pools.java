@@ -1,5 +1,6 @@
 package io.ashlar.node;
 
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.internal.DiskClass;
 import io.ashlar.model.internal.Feature;
 import io.ashlar.net.DataLoop;
@@ -101,6 +102,7 @@ final class Pools implements DiskClasses, AutoCloseable {
     DataLoop loop = store.home().loop();
     loop.execute(() -> store.home().pool().confine(loop::inLoop));
     ReplicaHost host = router.sibling(ports.apply(store), disks.pool());
+    host.quarantine(volume -> node.crashes.atStart.isQuarantined(Culprit.replica(volume)));
     // Before heartbeats announce the pool.
     replicas.add(new LocalReplicas.Pool(diskClass, loop, host, disks::mayHideReplicas));
     start(new RunningPool(diskClass, loop, disks, host));

@@ -1,5 +1,6 @@
 package io.ashlar.node;
 
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.runtime.ReplicaHost;
@@ -55,7 +56,7 @@ record RunningPool(String diskClass, DataLoop loop, NodeDisks disks, ReplicaHost
     List<LogStore> stores = disks.pool().stores();
     long bytes = 0;
     for (LogStore store : stores) {
-      store.tick();
+      Culprit.disk(diskClass, store.identity().diskId()).run(store::tick);
       bytes += store.heapBytes();
     }
     memory.report(diskClass, stores.size(), replicas.all().size(), bytes);

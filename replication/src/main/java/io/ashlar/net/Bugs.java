@@ -1,5 +1,8 @@
 package io.ashlar.net;
 
+import io.ashlar.internal.quarantine.Culprit;
+import io.ashlar.model.internal.Internal;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,12 +15,22 @@ public final class Bugs {
   private static final Logger LOG = LoggerFactory.getLogger(Bugs.class);
   private static final int EXIT_CODE = 70;
 
+  private static volatile Consumer<Throwable> beforeHalt = _ -> {};
+
   private Bugs() {}
+
+  /** The listener gets the cause of a halt, on the thread that failed. It must return soon. */
+  @Internal
+  public static void beforeHalt(Consumer<Throwable> listener) {
+    beforeHalt = listener;
+  }
 
   /** Logs the cause and ends the process without running anything more of it. */
   public static void halt(String where, Throwable cause) {
     try {
-      LOG.error("event=bug where={} the process ends", where, cause);
+      String culprit = Culprit.of(cause).map(it -> " " + it).orElse("");
+      LOG.error("event=bug where={}{} the process ends", where, culprit, cause);
+      beforeHalt.accept(cause);
     } finally {
       Runtime.getRuntime().halt(EXIT_CODE); // logging fails without memory
     }

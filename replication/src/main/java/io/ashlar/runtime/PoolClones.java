@@ -1,5 +1,6 @@
 package io.ashlar.runtime;
 
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
@@ -43,13 +44,32 @@ final class PoolClones implements ClonedStore.Sources {
     this.budget = new HydrationBudget(ports.clock(), ports.timers());
   }
 
+  /**
+   * @param quarantined it copies nothing, but its source is kept for it
+   */
   void add(
-      ReplicaStore own, long hydrationDelayNanos, Function<ReplicaStore, ReplicaMachine> host) {
+      ReplicaStore own,
+      long hydrationDelayNanos,
+      boolean quarantined,
+      Function<ReplicaStore, ReplicaMachine> host) {
     ClonedStore store = new ClonedStore(own, this, ports.pool());
     ReplicaMachine machine = host.apply(store);
-    CloneHydrator hydrator = new CloneHydrator(ports, machine, own, store, this, budget);
+    Culprit culprit = Culprit.replica(own.meta().volume());
+    NodePorts blamed =
+        ports.on(
+            culprit.timers(ports.timers()),
+            ports.offload(),
+            ports.connector(),
+            ports.records(),
+            ports.pool());
+    CloneHydrator hydrator =
+        new CloneHydrator(blamed, machine, new BlamedStore(own, culprit), store, this, budget);
     clones.put(own.meta().volume(), new Clone(machine, store, hydrator));
-    hydrator.start(hydrationDelayNanos);
+    if (quarantined) {
+      hydrator.stop();
+    } else {
+      hydrator.start(hydrationDelayNanos);
+    }
   }
 
   void remove(VolumeId volume) {
@@ -83,7 +103,7 @@ final class PoolClones implements ClonedStore.Sources {
                             clone.machine.meta().source().get().volume()));
             clone.machine.partLost();
           }
-          clone.store.checkSharedBlocks(nowNanos);
+          Culprit.replica(volume).run(() -> clone.store.checkSharedBlocks(nowNanos));
         });
   }
 

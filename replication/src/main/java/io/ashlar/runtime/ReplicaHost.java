@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.env.Link;
 import io.ashlar.env.Timers;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
@@ -41,6 +42,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +50,8 @@ import java.util.stream.Stream;
  * node's other pools. The pool's store loop only, unless a method says otherwise.
  */
 public final class ReplicaHost {
+  private static final String QUARANTINED = "the replica is quarantined";
+
   private final NodePorts ports;
   private final StoreEngine engine;
   private final long startId;
@@ -70,6 +74,7 @@ public final class ReplicaHost {
   /** Shared by the node's hosts. */
   private final AtomicBoolean nodeStopping;
 
+  private Predicate<VolumeId> quarantined = _ -> false;
   private boolean stopped;
 
   /** For other threads. That of the replica which was opened last. */
@@ -115,11 +120,31 @@ public final class ReplicaHost {
     this.resyncBudget = new ResyncBudget(ports.timing(), ports.clock());
   }
 
+  /**
+   * The machines of these replicas never start, and no request changes or deletes them. They stay
+   * listed, and keep the snapshots that they read as clones. Call before {@link #start}.
+   */
+  @Internal
+  public void quarantine(Predicate<VolumeId> volumes) {
+    quarantined = volumes;
+  }
+
+  private void forEachRunning(Consumer<ReplicaMachine> action) {
+    machines.forEach(
+        (volume, machine) -> {
+          if (!quarantined.test(volume)) {
+            Culprit.replica(volume).run(() -> action.accept(machine));
+          }
+        });
+  }
+
   /** Starts a machine for every replica that is on the disk, and the ticking. */
   public void start() {
-    engine.listen(volume -> replica(volume).ifPresent(ReplicaMachine::partLost));
+    engine.listen(
+        volume ->
+            Culprit.replica(volume).run(() -> replica(volume).ifPresent(ReplicaMachine::partLost)));
     for (ReplicaStore store : engine.replicas()) {
-      add(store, 0);
+      Culprit.replica(store.meta().volume()).run(() -> add(store, 0));
     }
     tick();
   }
@@ -128,16 +153,17 @@ public final class ReplicaHost {
     if (own.meta().source().isEmpty()) {
       var _ = machine(own);
     } else {
-      clones.add(own, hydrationDelayNanos, this::machine);
+      clones.add(own, hydrationDelayNanos, quarantined.test(own.meta().volume()), this::machine);
     }
   }
 
   private ReplicaMachine machine(ReplicaStore store) {
+    Culprit culprit = Culprit.replica(store.meta().volume());
     ReplicaMachine machine =
         new ReplicaMachine(
             ports.cluster(),
-            store,
-            new Effects(),
+            new BlamedStore(store, culprit),
+            new Effects(culprit),
             ports.timing(),
             startId,
             ports.bootId(),
@@ -148,7 +174,9 @@ public final class ReplicaHost {
     }
     machines.put(store.meta().volume(), machine);
     publish(machine);
-    machine.start(ports.clock().nanos());
+    if (!quarantined.test(store.meta().volume())) {
+      machine.start(ports.clock().nanos());
+    }
     return machine;
   }
 
@@ -192,7 +220,7 @@ public final class ReplicaHost {
   private void tick() {
     if (!stopped) {
       long now = ports.clock().nanos();
-      machines.values().forEach(machine -> machine.tick(now));
+      forEachRunning(machine -> machine.tick(now));
       machines.values().forEach(this::publish);
       resyncBudget.tick();
       clones.tick(now);
@@ -230,9 +258,18 @@ public final class ReplicaHost {
 
   /** A full clone starts to copy its source after this delay at the latest. */
   public void create(ReplicaMeta meta, long hydrationDelayNanos, Consumer<Optional<String>> done) {
+    change(meta.volume(), done, end -> make(meta, hydrationDelayNanos, end));
+  }
+
+  private void change(
+      VolumeId volume, Consumer<Optional<String>> done, Consumer<Consumer<Optional<String>>> work) {
     checkLoop();
-    changes.begin(
-        meta.volume(), () -> make(meta, hydrationDelayNanos, endOfTurn(meta.volume(), done)));
+    if (quarantined.test(volume)) {
+      done.accept(Optional.of(QUARANTINED));
+    } else {
+      changes.begin(
+          volume, Culprit.replica(volume).task(() -> work.accept(endOfTurn(volume, done))));
+    }
   }
 
   /** Whether the volume's replica is a clone that has not begun to copy its source. */
@@ -285,7 +322,8 @@ public final class ReplicaHost {
             return;
           }
           if (!machines.containsKey(meta.volume())) {
-            add(engine.replica(meta.volume()).orElseThrow(), hydrationDelayNanos);
+            ReplicaStore created = engine.replica(meta.volume()).orElseThrow();
+            Culprit.replica(meta.volume()).run(() -> add(created, hydrationDelayNanos));
           }
           done.accept(Optional.empty());
         });
@@ -293,8 +331,7 @@ public final class ReplicaHost {
 
   /** Deletes a replica if it is this incarnation; another one is left alone. */
   public void delete(VolumeId volume, long incarnation, Consumer<Optional<String>> done) {
-    checkLoop();
-    changes.begin(volume, () -> remove(volume, incarnation, endOfTurn(volume, done)));
+    change(volume, done, end -> remove(volume, incarnation, end));
   }
 
   private void remove(VolumeId volume, long incarnation, Consumer<Optional<String>> done) {
@@ -324,9 +361,11 @@ public final class ReplicaHost {
         machine != null
             && machine.meta().replica() == replica
             && machine.meta().incarnation() == incarnation;
-    if (here) {
+    if (here && quarantined.test(volume)) {
+      answer.accept(new Refused(1, QUARANTINED));
+    } else if (here) {
       Seal seal = new Seal(1, view.epoch(), view, Optional.empty(), false);
-      machine.fence(seal, ports.clock().nanos(), answer);
+      Culprit.replica(volume).run(() -> machine.fence(seal, ports.clock().nanos(), answer));
     } else {
       answer.accept(new Refused(1, "the replica is not here"));
     }
@@ -338,8 +377,11 @@ public final class ReplicaHost {
     ReplicaMachine machine = machines.get(volume);
     if (machine == null) {
       done.accept(Optional.empty());
+    } else if (quarantined.test(volume)) {
+      done.accept(Optional.of(QUARANTINED));
     } else {
-      machine.resize(sizeBytes, result -> done.accept(problem(result)));
+      Culprit.replica(volume)
+          .run(() -> machine.resize(sizeBytes, result -> done.accept(problem(result))));
     }
   }
 
@@ -422,6 +464,7 @@ public final class ReplicaHost {
   private final class Incoming implements Link.Handler<Message> {
     private ReplicaMachine machine;
     private ReplicaSession session;
+    private Culprit culprit;
 
     @Override
     public void opened(Link<Message> link) {}
@@ -432,7 +475,12 @@ public final class ReplicaHost {
       if (stopped) {
         message.discard();
       } else if (session != null) {
-        machine.received(session, message, ports.clock().nanos());
+        try {
+          machine.received(session, message, ports.clock().nanos());
+        } catch (RuntimeException | Error failure) {
+          culprit.blame(failure);
+          throw failure;
+        }
       } else {
         first(link, message);
       }
@@ -458,11 +506,16 @@ public final class ReplicaHost {
         refuse(link, message, reason);
         return;
       }
+      if (quarantined.test(volume.orElseThrow())) {
+        refuse(link, message, QUARANTINED);
+        return;
+      }
       if (clones.awaitsSource(volume.orElseThrow())) {
         refuse(link, message, "the clone waits for its source's replica on this node");
         return;
       }
-      session = machine.accept(link, message).orElse(null);
+      culprit = Culprit.replica(volume.orElseThrow());
+      session = culprit.get(() -> machine.accept(link, message)).orElse(null);
     }
 
     private static void refuse(Link<Message> link, Message message, String reason) {
@@ -475,12 +528,18 @@ public final class ReplicaHost {
     public void closed(Link<Message> link, String reason) {
       checkLoop();
       if (session != null) {
-        machine.closed(session);
+        culprit.run(() -> machine.closed(session));
       }
     }
   }
 
   private final class Effects implements ReplicaEffects {
+    private final Culprit culprit;
+
+    Effects(Culprit culprit) {
+      this.culprit = culprit;
+    }
+
     @Override
     public int featureLevel() {
       return ReplicaHost.this.featureLevel();
@@ -514,7 +573,7 @@ public final class ReplicaHost {
 
     @Override
     public void connect(Message.Source source, Link.Handler<Message> handler) {
-      ReplicaHost.this.connect(ports, new NodeId(source.node()), handler);
+      ReplicaHost.this.connect(ports, new NodeId(source.node()), culprit.handler(handler));
     }
 
     @Override
@@ -540,8 +599,8 @@ public final class ReplicaHost {
   public void stop() {
     stopped = true;
     clones.stop();
-    machines.values().forEach(ReplicaMachine::announceStop);
-    machines.values().forEach(machine -> machine.shutDown("the node stops"));
+    forEachRunning(ReplicaMachine::announceStop);
+    forEachRunning(machine -> machine.shutDown("the node stops"));
   }
 
   /**
@@ -551,17 +610,18 @@ public final class ReplicaHost {
    * @param done never runs if a disk does not answer
    */
   public void park(Runnable done) {
-    int[] left = {machines.size()};
-    if (machines.isEmpty()) {
-      done.run();
-    }
-    for (ReplicaMachine machine : machines.values()) {
-      machine.park(
-          () -> {
-            if (--left[0] == 0) {
-              done.run();
-            }
-          });
-    }
+    int[] left = {1};
+    Runnable parked =
+        () -> {
+          if (--left[0] == 0) {
+            done.run();
+          }
+        };
+    forEachRunning(
+        machine -> {
+          left[0]++;
+          machine.park(parked);
+        });
+    parked.run();
   }
 }

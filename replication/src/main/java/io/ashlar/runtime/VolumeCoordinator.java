@@ -9,6 +9,8 @@ import io.ashlar.block.DeviceGeometry;
 import io.ashlar.block.Payload;
 import io.ashlar.env.Link;
 import io.ashlar.env.RecordStore;
+import io.ashlar.env.Timers;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
@@ -55,6 +57,8 @@ public final class VolumeCoordinator implements BlockDevice {
   private final NodePorts ports;
   private final ReplicaHost replicas;
   private final VolumeId volume;
+  private final Culprit culprit;
+  private final Timers timers;
   private final CoordinatorRef self;
   private final Listener listener;
   private final CoordinatorMachine machine;
@@ -79,6 +83,8 @@ public final class VolumeCoordinator implements BlockDevice {
     this.ports = ports;
     this.replicas = replicas;
     this.volume = volume;
+    this.culprit = Culprit.coordinator(volume);
+    this.timers = culprit.timers(ports.timers());
     this.listener = listener;
     this.self = new CoordinatorRef(ports.node(), ports.stateDirId(), ports.rng().nextLong() | 1);
     CoordinatorMachine.Opening opening =
@@ -87,8 +93,8 @@ public final class VolumeCoordinator implements BlockDevice {
   }
 
   public void open() {
-    machine.open(now());
-    tick();
+    culprit.run(() -> machine.open(now()));
+    culprit.run(this::tick);
   }
 
   private void tick() {
@@ -104,29 +110,27 @@ public final class VolumeCoordinator implements BlockDevice {
    */
   private void scheduleTick(long intervalNanos) {
     long mine = ++scheduledTick;
-    ports
-        .timers()
-        .after(
-            intervalNanos - Math.floorMod(now(), intervalNanos),
-            () -> {
-              if (mine == scheduledTick) {
-                tick();
-              }
-            });
+    timers.after(
+        intervalNanos - Math.floorMod(now(), intervalNanos),
+        () -> {
+          if (mine == scheduledTick) {
+            tick();
+          }
+        });
   }
 
   /** Drains and leaves the record; {@link Listener#closed} tells when. */
   public void close() {
-    machine.close(now());
+    culprit.run(() -> machine.close(now()));
   }
 
   /** Stops at once without leaving the record. */
   public void abandon(String reason) {
-    machine.abandon(reason, now());
+    culprit.run(() -> machine.abandon(reason, now()));
   }
 
   public void recordMayHaveChanged() {
-    machine.recordMayHaveChanged(now());
+    culprit.run(() -> machine.recordMayHaveChanged(now()));
   }
 
   /** {@link CoordinatorMachine#reassign}. */
@@ -137,27 +141,27 @@ public final class VolumeCoordinator implements BlockDevice {
 
   /** {@link CoordinatorMachine#takeSnapshot}. */
   public void takeSnapshot(int number, Consumer<Optional<Snapshot>> done) {
-    machine.takeSnapshot(number, done, now());
+    culprit.run(() -> machine.takeSnapshot(number, done, now()));
   }
 
   /** {@link CoordinatorMachine#holdAnswers}. */
   public boolean holdAnswers(long token, long nanos) {
-    return machine.holdAnswers(token, nanos, now());
+    return culprit.get(() -> machine.holdAnswers(token, nanos, now()));
   }
 
   /** {@link CoordinatorMachine#releaseAnswers}. */
   public boolean releaseAnswers(long token) {
-    return machine.releaseAnswers(token, now());
+    return culprit.get(() -> machine.releaseAnswers(token, now()));
   }
 
   /** {@link CoordinatorMachine#compare}. */
   public ComparisonProgress compare(ComparisonProgress from) {
-    return machine.compare(from, now());
+    return culprit.get(() -> machine.compare(from, now()));
   }
 
   /** {@link CoordinatorMachine#stopWaiting}. */
   public Optional<PowerLossWait> stopWaiting() {
-    return machine.stopWaiting(now());
+    return culprit.get(() -> machine.stopWaiting(now()));
   }
 
   /** The time until a wait of this coordinator ends by itself. */
@@ -199,16 +203,21 @@ public final class VolumeCoordinator implements BlockDevice {
 
   @Override
   public void endSession(long session) {
-    machine.endSession(session, now());
+    culprit.run(() -> machine.endSession(session, now()));
   }
 
   @Override
   public void submit(long session, BlockRequest request) {
     submitting = true;
-    machine.submit(session, request, now());
+    try {
+      machine.submit(session, request, now());
+    } catch (RuntimeException | Error failure) {
+      culprit.blame(failure);
+      throw failure;
+    }
     submitting = false;
     if (!completed.isEmpty()) {
-      ports.timers().after(0, this::answerCompleted);
+      timers.after(0, this::answerCompleted);
     }
   }
 
@@ -221,7 +230,7 @@ public final class VolumeCoordinator implements BlockDevice {
 
   @Override
   public void mapped(long session, long offsetBytes, long lengthBytes, MappedCallback done) {
-    machine.mapped(offsetBytes, lengthBytes, done, now());
+    culprit.run(() -> machine.mapped(offsetBytes, lengthBytes, done, now()));
   }
 
   private final class Effects implements CoordinatorEffects {
@@ -262,22 +271,22 @@ public final class VolumeCoordinator implements BlockDevice {
 
     @Override
     public void compareAndSet(long expectedRevision, Membership next, RecordStore.Callback done) {
-      ports.records().compareAndSet(volume, self, expectedRevision, next, done);
+      ports.records().compareAndSet(volume, self, expectedRevision, next, culprit.callback(done));
     }
 
     @Override
     public void readRecord(RecordStore.Callback done) {
-      ports.records().read(volume, done);
+      ports.records().read(volume, culprit.callback(done));
     }
 
     @Override
     public void connect(Member member, Link.Handler<Message> handler) {
-      replicas.connect(ports, member.node(), handler);
+      replicas.connect(ports, member.node(), culprit.handler(handler));
     }
 
     @Override
     public void beside(Runnable work, Runnable done) {
-      ports.offload().beside(work, done);
+      ports.offload().beside(culprit.task(work), culprit.task(done));
     }
 
     @Override
@@ -292,12 +301,12 @@ public final class VolumeCoordinator implements BlockDevice {
     @Override
     public void closed(String reason) {
       ended = true;
-      ports.timers().after(0, () -> listener.closed(reason));
+      timers.after(0, () -> listener.closed(reason));
     }
 
     @Override
     public void serving(VolumeView view) {
-      ports.timers().after(0, () -> listener.serving(view));
+      timers.after(0, () -> listener.serving(view));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.ashlar.env.RecordStore;
 import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.store.DiskIdentity;
@@ -24,6 +25,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * One node of a {@link LiveCluster}: the production store and replicas on one disk and one
@@ -44,6 +47,12 @@ final class LiveNode {
 
   long planBytesPeak;
   long planBytesMax = Long.MAX_VALUE;
+
+  /** Applies from the next start. */
+  Predicate<VolumeId> quarantined = _ -> false;
+
+  /** May throw, as a bug would. The volume is null unless this node has accepted the link. */
+  BiConsumer<VolumeId, Message> beforeSending = (_, _) -> {};
 
   private final LiveCluster cluster;
   private final SimMedium medium;
@@ -92,6 +101,7 @@ final class LiveNode {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    host.quarantine(quarantined);
     host.start();
     tick();
   }
@@ -179,6 +189,7 @@ final class LiveNode {
     private final Timers process = timers;
     private final long skew = cluster.rng.between(0, cluster.skewNanosMax);
     private End peer;
+    private VolumeId volume;
     private boolean pulls;
     private boolean closed;
 
@@ -189,6 +200,10 @@ final class LiveNode {
 
     @Override
     public void send(Message message) {
+      beforeSending.accept(volume, message);
+      if (message instanceof Message.Hello hello) {
+        peer.volume = hello.volume();
+      }
       SimHardware.requireKnown(message, cluster.featureLevel);
       long bytes = SimMessages.frameBytes(message);
       pulls |= message instanceof Message.PullHello;

@@ -59,6 +59,7 @@ final class HealthTransitions {
                 Kind.CORRUPT_BLOCKS,
                 Kind.UNVERIFIED,
                 Kind.STALLED,
+                Kind.QUARANTINED,
                 Kind.REPLICAS_DIFFER)
             .noneMatch(health::has);
   }

@@ -198,6 +198,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                 caller, request.getInstance(), ControlMapping.pools(request.getPoolsList()));
     if (known) {
       nodes.faults().report(caller, request.getProblemsList());
+      nodes.observations().quarantines().report(caller, request.getQuarantinesList());
       reportNetwork(caller, request);
       reportFlushes(caller, request);
       if (!request.hasInventoryVersion() || request.getInventoryVersion() != 0) {

@@ -11,6 +11,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Internal;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Judges volumes by what this controller knows of their nodes now. Does not block. */
@@ -64,6 +65,18 @@ public record VolumeHealthView(NodeDirectory nodes) {
     return nodes.observations().presence(member).isDefect();
   }
 
+  /** Whether its node runs without this replica, or without a disk that it needs. */
+  @Internal
+  public boolean isQuarantined(Member member) {
+    return nodes.observations().presence(member) == Presence.QUARANTINED;
+  }
+
+  /** Why the volume as a whole is quarantined, if it is. */
+  @Internal
+  public Optional<String> quarantine(VolumeRecord record) {
+    return HealthRules.quarantine(record, nodes, nodes.observations());
+  }
+
   /** Whether a live node other than this one has an in-sync replica. */
   public boolean survives(VolumeRecord record, NodeId lost) {
     return record.membership().members().stream()
@@ -72,6 +85,7 @@ public record VolumeHealthView(NodeDirectory nodes) {
             member ->
                 nodes.isHeard(member.node())
                     && !isDefective(member)
+                    && !isQuarantined(member)
                     && !nodes.dependencies().isStalled(member));
   }
 }

@@ -21,6 +21,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.RecordValidation;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.StoreClock;
@@ -106,6 +107,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     Speaker.requireIs(caller.node());
     requireKnown(caller);
     requireOpenable(record);
+    RecordValidation.require(record);
     if (!record.membership().names(caller.instance())) {
       requireNotRestored(current);
       requireReported(record);
@@ -378,6 +380,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   }
 
   private VolumeView view(Versioned<VolumeRecord> volume) {
+    RecordValidation.require(volume.value());
     VolumeRecord known =
         volumes.allows(Feature.DURABILITY)
             ? nodes.observations().flushes().applyTo(volume.value())

@@ -188,6 +188,7 @@ public final class VolumeReconciler {
   boolean isOverdue(NodeId node) {
     return cluster.nodes().awaitedFor(node).compareTo(replaceGrace) > 0
         || cluster.nodes().connectivity().cutOffFor(node).compareTo(replaceGrace) > 0
+        || cluster.nodes().observations().quarantines().age(node).compareTo(replaceGrace) > 0
         || cluster.nodes().dependencies().stalledDisks(node).stream()
             .anyMatch(it -> it.duration().compareTo(replaceGrace) > 0);
   }

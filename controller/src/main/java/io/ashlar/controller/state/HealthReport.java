@@ -84,6 +84,7 @@ public record HealthReport(
     }
     return Stream.of(
             VolumeFault.Kind.REPLICAS_DIFFER,
+            VolumeFault.Kind.QUARANTINED,
             VolumeFault.Kind.OUT_OF_SPACE,
             VolumeFault.Kind.STALLED,
             VolumeFault.Kind.CORRUPT_BLOCKS,

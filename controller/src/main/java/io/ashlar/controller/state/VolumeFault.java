@@ -16,7 +16,9 @@ public record VolumeFault(Kind kind, String detail) {
     /** Its requests do not complete, or a disk under an in-sync replica hangs. */
     STALLED("Stalled"),
     /** A comparison has found that the in-sync replicas hold different data. */
-    REPLICAS_DIFFER("ReplicasDiffer");
+    REPLICAS_DIFFER("ReplicasDiffer"),
+    /** Its coordinator or a replica has crashed a node repeatedly, or its record is invalid. */
+    QUARANTINED("Quarantined");
 
     private final String reason;
 

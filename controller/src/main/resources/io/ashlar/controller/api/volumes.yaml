@@ -88,7 +88,7 @@ components:
       content: {application/json: {schema: {$ref: "#/components/schemas/Volume"}}}
   schemas:
     VolumeState:
-      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, ReplicasDiffer, CorruptBlocks, Unverified, Stalled, Healthy]
+      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, ReplicasDiffer, CorruptBlocks, Unverified, Stalled, Quarantined, Healthy]
     FileSystemUse:
       type: object
       additionalProperties: false
@@ -213,7 +213,7 @@ components:
       additionalProperties: false
       required: [kind, detail]
       properties:
-        kind: {enum: [DeadMount, OutOfSpace, DataLost, ReplicaMissing, CorruptBlocks, Unverified, Stalled, ReplicasDiffer]}
+        kind: {enum: [DeadMount, OutOfSpace, DataLost, ReplicaMissing, CorruptBlocks, Unverified, Stalled, ReplicasDiffer, Quarantined]}
         detail: {type: string}
     Copy:
       type: object

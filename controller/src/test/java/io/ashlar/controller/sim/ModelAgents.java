@@ -14,6 +14,7 @@ import io.ashlar.controller.nodes.NodeAgents.Resync;
 import io.ashlar.controller.nodes.NodeAgents.Testimony;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.CoordinatorRef;
@@ -53,6 +54,14 @@ class ModelAgents implements NodeAgents {
     return node;
   }
 
+  private ModelNode reach(NodeId id, Culprit part) throws AgentException {
+    ModelNode node = reach(id);
+    if (node.crashes.isQuarantined(part)) {
+      throw refused(id, "it is quarantined");
+    }
+    return node;
+  }
+
   private static AgentException refused(NodeId node, String why) {
     return new AgentException(AgentException.Kind.REFUSED, node, "the call", why, null);
   }
@@ -61,7 +70,7 @@ class ModelAgents implements NodeAgents {
   public void createReplica(
       Member member, VolumeId volume, long sizeBytes, View view, Optional<CloneSource> source)
       throws AgentException {
-    ModelNode node = reach(member.node());
+    ModelNode node = reach(member.node(), Culprit.replica(volume));
     ModelPool pool = node.pools.get(member.pool());
     if (pool == null || pool.unplugged || !node.adoption.has(pool)) {
       throw refused(node.id, "no disk of this class is here");
@@ -78,7 +87,7 @@ class ModelAgents implements NodeAgents {
   @Override
   public void deleteReplica(NodeId id, VolumeId volume, long replica, long incarnation)
       throws AgentException {
-    ModelNode node = reach(id);
+    ModelNode node = reach(id, Culprit.replica(volume));
     ModelReplica found =
         node.of(volume).stream()
             .filter(it -> it.incarnation == incarnation)
@@ -183,7 +192,7 @@ class ModelAgents implements NodeAgents {
   @Override
   public Promise fence(Member member, VolumeId volume, View view) throws AgentException {
     ModelReplica replica =
-        reach(member.node())
+        reach(member.node(), Culprit.replica(volume))
             .find(volume, member)
             .orElseThrow(() -> refused(member.node(), "the replica is not here"));
     replica.promise(view);
@@ -194,7 +203,7 @@ class ModelAgents implements NodeAgents {
 
   @Override
   public void resize(NodeId id, VolumeId volume, long sizeBytes) throws AgentException {
-    ModelNode node = reach(id);
+    ModelNode node = reach(id, Culprit.replica(volume));
     node.of(volume).forEach(it -> it.sizeBytes = Math.max(it.sizeBytes, sizeBytes));
     Optional.ofNullable(node.coordinators.get(volume))
         .ifPresent(ModelCoordinator::recordMayHaveChanged);
@@ -202,7 +211,7 @@ class ModelAgents implements NodeAgents {
 
   @Override
   public void openCoordinator(NodeId id, VolumeId volume) throws AgentException {
-    ModelNode node = reach(id);
+    ModelNode node = reach(id, Culprit.coordinator(volume));
     node.coordinators
         .computeIfAbsent(
             volume,

@@ -3,6 +3,7 @@ package io.ashlar.controller.sim;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.FailureMode;
 import java.time.Duration;
 import java.util.List;
@@ -156,7 +157,10 @@ final class ModelClaim {
       world.controllers.any().client().unpublish(volume.id, publishedOn.id);
       publishedOn = null;
     }
-    if (podNode != null && podNode.up && !isStaged()) {
+    if (podNode != null
+        && podNode.up
+        && !isStaged()
+        && !podNode.crashes.isQuarantined(Culprit.coordinator(volume.id))) {
       publishedOn = podNode;
       long generation = world.controllers.any().client().publish(volume.id, podNode.id);
       podNode.coordinators.put(

@@ -188,7 +188,7 @@ final class ModelCoordinator {
     return Optional.ofNullable(world.nodes.get(member.node()))
         .filter(node::reaches)
         .flatMap(it -> it.find(volume.id, member))
-        .filter(it -> it.pool.hungSinceNanos.isEmpty() && !it.awaitsSource);
+        .filter(it -> it.pool.hungSinceNanos.isEmpty() && !it.awaitsSource && !it.isQuarantined());
   }
 
   private List<Member> inSync() {

@@ -7,6 +7,7 @@ import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NetworkReport;
 import io.ashlar.control.v1.Pool;
+import io.ashlar.control.v1.QuarantineReport;
 import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.controller.SimController;
@@ -15,6 +16,7 @@ import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.internal.network.LinkQuality;
+import io.ashlar.internal.quarantine.CrashHistory;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.View;
@@ -45,6 +47,7 @@ final class ModelNode {
   boolean catalogIsFull;
   boolean up;
   boolean overMemoryBudget;
+  CrashHistory crashes = CrashHistory.EMPTY;
   long stoppedAtNanos;
 
   /** While it is down: only its daemon is, so its kubelet and its kernel respond. */
@@ -269,6 +272,7 @@ final class ModelNode {
               .setClockMillis(world.loop.epochMillis() + world.loop.nodeClockError.toMillis())
               .putAllFlushed(flushed)
               .setNetwork(probePeers())
+              .addAllQuarantines(quarantines())
               .addAllDependencies(hungDisks())
               .addAllDependencies(disks.smartWarnings())
               .addAllDependencies(memoryShortage())
@@ -294,6 +298,13 @@ final class ModelNode {
     } catch (RefusedException | ClusterStore.StoreException failed) {
       registeredWith.remove(controller);
     }
+  }
+
+  private List<QuarantineReport> quarantines() {
+    return crashes.quarantined().stream()
+        .map(CrashHistory.Crash::culprit)
+        .map(it -> QuarantineReport.newBuilder().setKind(it.kind().name()).setId(it.id()).build())
+        .toList();
   }
 
   private List<DependencyReport> memoryShortage() {

@@ -4,6 +4,7 @@ import io.ashlar.controller.internal.health.Corruption;
 import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.controller.internal.health.SnapshotSpace;
 import io.ashlar.controller.internal.space.PoolId;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.Member;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
@@ -63,6 +64,10 @@ final class ModelReplica {
     this.incarnation = member.incarnation();
     this.sizeBytes = sizeBytes;
     this.promise = promise;
+  }
+
+  boolean isQuarantined() {
+    return node.crashes.isQuarantined(Culprit.replica(volume.id));
   }
 
   boolean isWhole() {

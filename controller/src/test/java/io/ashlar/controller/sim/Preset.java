@@ -19,6 +19,7 @@ enum Preset {
   DIVERGENCE,
   IDENTITY,
   EXPAND,
+  QUARANTINES,
   CLOUD,
   AGED;
 
@@ -45,6 +46,7 @@ enum Preset {
       case IDENTITY -> new IdentityScenario(run)::run;
       case CLOUD -> new PoolClaimScenario(run)::run;
       case AGED -> new AgedScenario(run)::run;
+      case QUARANTINES -> new QuarantineScenario(run)::run;
       case EXPAND -> new AutoExpandScenario(run)::run;
     };
   }

@@ -7,6 +7,7 @@ import io.ashlar.control.v1.VolumeView;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.RecordValidation;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.model.FeatureLevel;
@@ -155,6 +156,10 @@ final class World {
             : new Decoded(entry, CODEC.read(entry.value()), 0);
     Violation.require(
         now.rewrites < 10, "a record is rewritten unchanged, again and again: %s", now.record);
+    if (old == null || !old.entry.value().equals(entry.value())) {
+      Optional<String> invalid = RecordValidation.violation(now.record);
+      Violation.require(invalid.isEmpty(), "a record %s: %s", invalid, now.record);
+    }
     decoded.put(entry.key(), now);
     return now.record;
   }

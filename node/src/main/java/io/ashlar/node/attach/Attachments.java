@@ -240,6 +240,11 @@ public final class Attachments implements AutoCloseable {
   ExposedDevice attach(VolumeId volume, Map<String, String> secrets, boolean forReplay)
       throws IOException {
     synchronized (lock(volume)) {
+      Optional<Status> quarantine =
+          context.loops().lookUp(volume).coordinators().quarantine(volume);
+      if (quarantine.isPresent()) {
+        throw quarantine.get().asRuntimeException();
+      }
       VolumeView view = context.attachedView(volume);
       long generation = view.getMembership().getGeneration();
       Attachment current = attached.get(volume);

@@ -3,6 +3,8 @@ package io.ashlar.node.attach;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.block.PayloadPool;
+import io.ashlar.internal.quarantine.CrashHistory;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.Internal;
@@ -13,6 +15,7 @@ import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.runtime.internal.CoordinatorRoute;
 import io.ashlar.seal.VolumeKey;
+import io.grpc.Status;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -36,12 +39,31 @@ public final class Coordinators {
 
   private final NodePorts ports;
   private final ReplicaHost replicas;
+  private final CrashHistory crashes;
   private final Map<VolumeId, Opened> open = new TreeMap<>();
   private final Map<VolumeId, Runnable> afterClose = new TreeMap<>();
 
   public Coordinators(NodePorts ports, ReplicaHost replicas) {
+    this(ports, replicas, CrashHistory.EMPTY);
+  }
+
+  public Coordinators(NodePorts ports, ReplicaHost replicas, CrashHistory crashes) {
+    this.crashes = crashes;
     this.ports = ports;
     this.replicas = replicas;
+  }
+
+  /** Why the volume must have no coordinator on this node, if so. Any thread. */
+  @Internal
+  public Optional<Status> quarantine(VolumeId volume) {
+    if (!crashes.isQuarantined(Culprit.coordinator(volume))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Status.FAILED_PRECONDITION.withDescription(
+            ("volume %s is quarantined on node %s, because its coordinator ended the daemon twice."
+                    + " Its data is untouched; 'ashlar status' shows how to retry")
+                .formatted(volume, ports.node())));
   }
 
   /** Runs tasks on these coordinators' loop. Any thread. */
@@ -115,7 +137,7 @@ public final class Coordinators {
     Opened there = open.get(volume);
     if (there != null) {
       there.coordinator.recordMayHaveChanged();
-    } else {
+    } else if (quarantine(volume).isEmpty()) {
       start(volume, OptionalLong.empty(), Optional.empty(), false, new RepairListener());
     }
   }

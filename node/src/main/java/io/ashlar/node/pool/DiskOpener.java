@@ -4,6 +4,7 @@ import io.ashlar.block.AlignedPool;
 import io.ashlar.disk.DataDisk;
 import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.disk.KeptMemory;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.net.DataLoop;
 import io.ashlar.store.DiskIdentity;
 import io.ashlar.store.LogStore;
@@ -94,20 +95,25 @@ final class DiskOpener {
   Optional<Ready> open(Path path, int disks, boolean erases, Check check) throws IOException {
     AlignedPool buffers =
         new AlignedPool(Math.max(BUFFER_BYTES_PER_CLASS / disks, BUFFER_BYTES_PER_CLASS_MIN));
-    DeferredTimers timers = new DeferredTimers(loop);
+    BlamedLoop own = new BlamedLoop(loop);
+    DeferredTimers timers = new DeferredTimers(own);
     DiskIdentity ours = owner.disk(random);
     int segmentBytes = StoreFormat.SEGMENT_BYTES_DEFAULT;
-    try (DataDisk disk = DataDisk.claim(path, segmentBytes, buffers, loop, loop)) {
+    try (DataDisk disk = DataDisk.claim(path, segmentBytes, buffers, own, own)) {
       if (!erases && !hasLabel(disk)) {
         Signatures.requireNone(path);
       }
       if (!check.at(disk, ours)) {
         return Optional.empty();
       }
+      own.identify(Culprit.disk(owner.pool(), disk.found().orElse(ours).diskId()));
       disk.configure(settings.access());
       LogStore store = disk.open(ours, settings.optionsPerDisk(disks), memory, timers);
       disk.growOnline(store, settings.fileBytesMin(path), timers);
       return Optional.of(new Ready(new NodeDisk(path, store, store.durableLsn()), timers));
+    } catch (RuntimeException | Error failure) {
+      own.blame(failure);
+      throw failure;
     }
   }
 

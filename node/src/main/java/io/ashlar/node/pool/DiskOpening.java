@@ -3,9 +3,12 @@ package io.ashlar.node.pool;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.disk.DataDisk;
 import io.ashlar.disk.DiskInUseException;
+import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.disk.FileDisk;
 import io.ashlar.disk.KeptMemory;
 import io.ashlar.disk.internal.DiskLabel;
+import io.ashlar.internal.quarantine.CrashHistory;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
@@ -52,6 +55,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskOpening {
   private static final Logger LOG = LoggerFactory.getLogger(DiskOpening.class);
+  private static final String QUARANTINED =
+      "it is quarantined, and its data is untouched. Restart the daemon to retry";
   private static final Path DEV = Path.of("/dev");
 
   /** Stands for the name of a missing device that an earlier release did not record. */
@@ -105,6 +110,8 @@ public final class DiskOpening {
 
   /** The pools that share the index page cache. */
   private int pools = 1;
+
+  private CrashHistory crashes = CrashHistory.EMPTY;
 
   /**
    * @param payloads used exclusively until {@link #open} returns, then owned by the loop
@@ -218,6 +225,17 @@ public final class DiskOpening {
     return this;
   }
 
+  /** Leaves the quarantined disks unopened, like disks that cannot be read. */
+  @Internal
+  public DiskOpening without(CrashHistory history) {
+    crashes = history;
+    return this;
+  }
+
+  private boolean isQuarantined(long disk) {
+    return crashes.isQuarantined(Culprit.disk(owner.pool(), disk));
+  }
+
   /** Whether the located class has never had a disk here. */
   public boolean isNew() {
     return plan.found().isEmpty()
@@ -293,7 +311,9 @@ public final class DiskOpening {
       return openPool(opener);
     } catch (IOException | InterruptedException | RuntimeException e) {
       opened.forEach(each -> each.disk().store().close());
-      if (!alone && e instanceof IOException refusal && !(e instanceof DiskInUseException)) {
+      // Without its pool, the node still serves the volumes that have replicas elsewhere.
+      boolean dispensable = !alone || plan.found().keySet().stream().anyMatch(this::isQuarantined);
+      if (dispensable && e instanceof IOException refusal && !(e instanceof DiskInUseException)) {
         return withoutPool(opener, refusal);
       }
       files.roster().close();
@@ -370,7 +390,14 @@ public final class DiskOpening {
   private void openAll(DiskOpener opener, DiskOrders orders)
       throws IOException, InterruptedException {
     Map<Path, DiskOpener.Check> checks = new LinkedHashMap<>();
-    plan.found().forEach((id, path) -> checks.put(path, (disk, _) -> isStill(id, path, disk)));
+    for (Map.Entry<Long, Path> found : plan.found().entrySet()) {
+      Path path = found.getValue();
+      if (isQuarantined(found.getKey())) {
+        failures.put(path, new DiskRefusedException(path, QUARANTINED));
+      } else {
+        checks.put(path, (disk, _) -> isStill(found.getKey(), path, disk));
+      }
+    }
     for (Path path : plan.fresh()) {
       if (orders.removed().containsValue(path) && !Files.exists(path)) {
         continue; // do not recreate the file of a removed disk

@@ -82,7 +82,15 @@ final class ReleasedClusterTest {
    * heartbeats. Their type stays.
    */
   private static final Set<String> VOLATILE =
-      Set.of("revision", "message", "version", "freeBytes", "totalBytes", "reservedBytes", "path", "lagSeconds");
+      Set.of(
+          "revision",
+          "message",
+          "version",
+          "freeBytes",
+          "totalBytes",
+          "reservedBytes",
+          "path",
+          "lagSeconds");
 
   /** These take no ordinary attachment. */
   private static final Set<String> TESTED_SEPARATELY =

@@ -8,6 +8,7 @@ import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.JobStatus.State;
 import io.ashlar.control.v1.RenewCredentialsRequest;
 import io.ashlar.control.v1.TargetAccess;
+import io.ashlar.controller.internal.health.Presence;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.nodes.NodeDirectory;
@@ -116,7 +117,7 @@ public record Movers(NodeChannels channels, NodeDirectory nodes, Platform platfo
   /** Reachable nodes with an in-sync replica; the one that runs the application comes last. */
   public List<NodeId> replicasOf(VolumeRecord volume) {
     return volume.membership().members().stream()
-        .filter(Member::inSync)
+        .filter(it -> it.inSync() && nodes.observations().presence(it) != Presence.QUARANTINED)
         .map(Member::node)
         .filter(nodes::isReachable)
         .sorted(Comparator.comparing(volume::usedBy))

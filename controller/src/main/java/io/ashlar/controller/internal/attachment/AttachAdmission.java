@@ -32,6 +32,7 @@ final class AttachAdmission {
   /** Writes the record that attaches the volume to the node. Empty after a lost race. */
   Optional<VolumeRecord> admit(Versioned<VolumeRecord> volume, NodeStatus node, VolumeRecord next) {
     requireNotAbandoned(node.id());
+    requireNotQuarantined(volume.value());
     requireCurrentReplica(volume.value());
     requireReachableReplicas(volume.value(), node.id());
     if (volume.value().membership().attachment().isEmpty()) {
@@ -44,6 +45,19 @@ final class AttachAdmission {
       return cluster.volumes().swap(volume, next).map(Versioned::value);
     } finally {
       lock.unlock();
+    }
+  }
+
+  /** The volume would crash the next node as well. */
+  private void requireNotQuarantined(VolumeRecord record) {
+    Optional<String> reason = cluster.health().quarantine(record);
+    if (reason.isPresent()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s is quarantined, because %s. Its data is untouched; 'ashlar status' shows the"
+              + " remedy",
+          record.id(),
+          reason.get());
     }
   }
 

@@ -6,6 +6,8 @@ import io.ashlar.controller.state.VolumeFault.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.state.internal.RecordValidation;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.Address;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides a volume's health from its record and from what the nodes hold, in the same way whether
@@ -87,6 +90,12 @@ public final class HealthRules {
     if (!defective.isEmpty() && loss.replicas().isEmpty()) {
       faults.add(new VolumeFault(Kind.REPLICA_MISSING, describe(defective)));
     }
+    List<Member> quarantined =
+        record.membership().members().stream()
+            .filter(member -> observations.presence(member) == Presence.QUARANTINED)
+            .toList();
+    describeQuarantine(quarantined)
+        .ifPresent(detail -> faults.add(new VolumeFault(Kind.QUARANTINED, detail)));
     if (Comparison.differs(record)) {
       faults.add(
           new VolumeFault(
@@ -103,7 +112,10 @@ public final class HealthRules {
         !verified.isEmpty()
             && (!defective.isEmpty() || (corruptionDiffers && verified.equals(remaining)));
     return new VolumeHealth(
-        HealthReport.of(withoutReplicas(defective), nodes::isReachable, faults),
+        HealthReport.of(
+            withoutReplicas(Stream.concat(defective.stream(), quarantined.stream()).toList()),
+            nodes::isReachable,
+            faults),
         observed,
         loss,
         promotable,
@@ -112,6 +124,30 @@ public final class HealthRules {
             && unverified.stream().map(Member::node).allMatch(observations::isAwaited),
         observations.isResyncStalled(record.id()),
         !diverged.isEmpty());
+  }
+
+  /** Why no coordinator may open the volume, if so. */
+  public static Optional<String> quarantine(
+      VolumeRecord record, NodeLiveness nodes, Observations observations) {
+    Optional<String> violation = RecordValidation.violation(record);
+    if (violation.isPresent()) {
+      return Optional.of("its record " + violation.get());
+    }
+    return observations.quarantines().nodesWithout(Culprit.coordinator(record.id())).stream()
+        .filter(nodes::isReachable)
+        .findFirst()
+        .map(node -> "its coordinator ended the daemon of node " + node + " twice");
+  }
+
+  private Optional<String> describeQuarantine(List<Member> replicas) {
+    Optional<String> whole = quarantine(record, nodes, observations);
+    if (whole.isPresent() || replicas.isEmpty()) {
+      return whole;
+    }
+    return Optional.of(
+        replicas.stream()
+            .map(member -> Presence.QUARANTINED.describe(member.node()))
+            .collect(Collectors.joining("; ")));
   }
 
   private List<Member> members(BiPredicate<Member, Presence> which) {

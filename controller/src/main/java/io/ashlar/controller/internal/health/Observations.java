@@ -2,6 +2,8 @@ package io.ashlar.controller.internal.health;
 
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.env.Clock;
+import io.ashlar.internal.quarantine.CrashHistory.Crash;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
@@ -77,7 +79,8 @@ public final class Observations {
       boolean current,
       boolean awaited,
       Map<Long, Presence> defects,
-      Map<VolumeId, List<Corruption>> corruption) {}
+      Map<VolumeId, List<Corruption>> corruption,
+      List<Crash> quarantined) {}
 
   private static final Report NO_REPORT =
       new Report(0, 0, 0, Map.of(), new Anomalies(Map.of(), Map.of(), Set.of()));
@@ -88,12 +91,16 @@ public final class Observations {
   private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
   private final Map<NodeId, Lock> locks = new ConcurrentHashMap<>();
   private final FlushReports flushes = new FlushReports();
+  private final Quarantines quarantines;
+  private final NodeRestarts restarts;
   private volatile Set<VolumeId> stalledResyncs = Set.of();
   private volatile Consumer<NodeId> onDue = _ -> {};
 
   public Observations(Clock clock) {
     this.clock = clock;
     this.startNanos = clock.nanos();
+    this.quarantines = new Quarantines(clock);
+    this.restarts = new NodeRestarts(clock);
   }
 
   /** The listener is called, and must not block, when a heartbeat finds {@link #isDue} true. */
@@ -105,8 +112,20 @@ public final class Observations {
     return flushes;
   }
 
+  public Quarantines quarantines() {
+    return quarantines;
+  }
+
+  public NodeRestarts restarts() {
+    return restarts;
+  }
+
   /** A process has registered. If it is a new one, it may have other disks. */
   public void registered(NodeId node, long instance) {
+    Announcement before = announcements.get(node);
+    if (before != null && before.instance != instance) {
+      restarts.restarted(node);
+    }
     announcements.compute(
         node,
         (_, old) ->
@@ -240,14 +259,40 @@ public final class Observations {
     announcements.remove(node);
     reports.remove(node);
     locks.remove(node);
+    quarantines.report(node, List.of());
+    restarts.forget(node);
   }
 
   /** A member that is newer than its node's report is present: the node has just created it. */
   public Presence presence(Member member) {
     Presence defect = report(member.node()).anomalies.defects.get(member.incarnation());
+    if (isQuarantined(member, defect != null && defect != Presence.STALE)) {
+      return Presence.QUARANTINED;
+    }
     return defect != null
         ? defect
         : isFresh(member.node(), EXPIRY) ? Presence.PRESENT : Presence.UNKNOWN;
+  }
+
+  /**
+   * @param lacksData which a quarantined disk of its pool may hold
+   */
+  private boolean isQuarantined(Member member, boolean lacksData) {
+    for (Crash crash : quarantines.on(member.node())) {
+      Culprit part = crash.culprit();
+      if (lacksData && part.isDiskOf(member.pool())) {
+        return true;
+      }
+      if (part.kind() == Culprit.Kind.REPLICA
+          && on(member.node().value()).stream()
+              .anyMatch(
+                  it ->
+                      it.incarnation() == member.incarnation()
+                          && it.volume().value().equals(part.id()))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The same, but at once after an operator has accepted a stale replica. */
@@ -298,7 +343,11 @@ public final class Observations {
   public Object fingerprint(NodeId node) {
     Anomalies anomalies = report(node).anomalies;
     return new Fingerprint(
-        isCurrent(node), isAwaited(node), anomalies.defects, anomalies.corruption);
+        isCurrent(node),
+        isAwaited(node),
+        anomalies.defects,
+        anomalies.corruption,
+        quarantines.on(node));
   }
 
   /** The replicas that no record named on this node at its last report. */

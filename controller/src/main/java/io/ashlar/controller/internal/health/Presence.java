@@ -15,7 +15,9 @@ public enum Presence {
   /** A node reports both causes in the same way. */
   CLONE_INCOMPLETE("incomplete: its source's replica there is not complete, or a disk is absent"),
   /** Recorded as in sync, but its disk was reset to an earlier state. */
-  STALE("older than its last recorded writes");
+  STALE("older than its last recorded writes"),
+  /** Its node runs without it, or without its disk. It is neither usable nor lost. */
+  QUARANTINED("quarantined");
 
   private final String text;
 
@@ -39,7 +41,7 @@ public enum Presence {
   }
 
   public boolean isDefect() {
-    return this != PRESENT && this != UNKNOWN;
+    return this != PRESENT && this != UNKNOWN && this != QUARANTINED;
   }
 
   public String text() {

@@ -281,6 +281,11 @@ public enum FindingCode {
       "A node is cordoned or draining, and takes no new replicas.",
       "Uncordon it after the maintenance.",
       "nodes.md#drain-a-node"),
+  NODE_RESTARTING(
+      "A node's daemon has restarted three times within ten minutes, and again in the last minute.",
+      "Unless you restarted it, read the end of each run in its log, and check whether it was"
+          + " killed for lack of memory.",
+      "troubleshooting.md#a-volume-is-quarantined"),
   NODE_UNREACHABLE(
       "The controller receives no heartbeats from a node.",
       "Check the machine, its network and its daemon.",
@@ -343,6 +348,10 @@ public enum FindingCode {
       "The controllers cannot decode a metadata record.",
       "Repair the record that `ashlar cluster get` names.",
       "troubleshooting.md#a-record-is-unreadable"),
+  RECORD_INVALID(
+      "A volume's record contradicts itself, so the controllers give it to no node.",
+      "Undo the edit of the record, or run the command that the finding names.",
+      "troubleshooting.md#a-volume-is-quarantined"),
   RECORD_UNVERIFIED(
       "After a restore of the metadata store, a volume's record has not been compared with all its"
           + " replicas.",
@@ -356,6 +365,10 @@ public enum FindingCode {
       "A node lacks all or part of a replica that was in sync.",
       "It is rebuilt if a node has space. Look for an absent or failed disk.",
       "troubleshooting.md#a-disk-fails-or-corrupts-data"),
+  REPEATED_CRASH(
+      "A coordinator, replica or disk has ended a node's daemon twice, which now runs without it.",
+      "Report the bug with `ashlar support-bundle`. To retry, restart that daemon.",
+      "troubleshooting.md#a-volume-is-quarantined"),
   REPLICAS_DIFFER(
       "A comparison has found that a volume's in-sync replicas hold different data.",
       "Stop the workload, and keep one replica with `ashlar volume verify --keep`.",
@@ -473,6 +486,10 @@ public enum FindingCode {
       "A volume's previous node is being fenced.",
       "None, if an in-sync replica is reachable: it ends with that node's lease.",
       "troubleshooting.md#a-pod-does-not-start"),
+  VOLUME_QUARANTINED(
+      "A volume's coordinator or replica has ended a node daemon twice, or its record is invalid.",
+      "Follow the finding `RepeatedCrash` or `RecordInvalid`. The data is untouched.",
+      "troubleshooting.md#a-volume-is-quarantined"),
   VOLUME_RESYNCING(
       "A replica is catching up.", "None. `ashlar volume get VOLUME --wait` follows it.", ""),
   VOLUME_STALLED(

@@ -19,6 +19,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.telemetry.NodeStats;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Instant;
@@ -231,6 +232,17 @@ public final class StatusService {
         && volume.replicas().stream().anyMatch(cluster.health()::isIntact)) {
       causes.add(VolumeFindings.Cause.HUNG_DISK);
     }
+    if (cluster.health().quarantine(volume).isPresent()
+        || (health.report().available() == 0
+            && volume.replicas().stream()
+                .anyMatch(it -> it.inSync() && cluster.health().isQuarantined(it)))) {
+      causes.add(VolumeFindings.Cause.QUARANTINE);
+    }
+    if (volume.replicas().stream()
+        .map(Member::node)
+        .anyMatch(cluster.nodes().observations().restarts()::isRestarting)) {
+      causes.add(VolumeFindings.Cause.RESTARTS);
+    }
     return causes;
   }
 
@@ -297,6 +309,10 @@ public final class StatusService {
     nodes.stream()
         .filter(node -> node.reachable() ? !lockedOut.test(node.id()) : !explained.test(node.id()))
         .forEach(node -> all.addAll(findingsOf(node)));
+    all.addAll(
+        new CrashFindings(
+                cluster.nodes().observations(), cluster.nodes()::isReachable, records, name)
+            .all());
     all.addAll(network.all());
     all.addAll(OperationFindings.of(stalled.get()));
     sources.forEach(it -> all.addAll(it.get()));

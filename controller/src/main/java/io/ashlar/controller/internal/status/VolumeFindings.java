@@ -27,7 +27,11 @@ final class VolumeFindings {
     /** No in-sync replica is left, and a node has come back without the pool that had one. */
     ABSENT_POOL,
     /** A disk hangs under one replica, and another replica is intact. */
-    HUNG_DISK
+    HUNG_DISK,
+    /** Its coordinator, its record or its only reachable in-sync replicas are quarantined. */
+    QUARANTINE,
+    /** The daemon of a replica's node keeps restarting. */
+    RESTARTS
   }
 
   /**
@@ -121,6 +125,13 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.CRITICAL,
+              FindingCode.VOLUME_QUARANTINED,
+              it -> it.causes().contains(Cause.QUARANTINE),
+              "been quarantined, and cannot be used",
+              "The data is untouched. Follow the finding RepeatedCrash or RecordInvalid.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
               FindingCode.VOLUME_UNAVAILABLE,
               it -> it.health().available() == 0 && it.causes().contains(Cause.LOCKOUT),
               "in-sync replicas on nodes that are locked out",
@@ -209,6 +220,14 @@ final class VolumeFindings {
               "ashlar volume diagnose VOLUME"),
           new Rule(
               Severity.WARNING,
+              FindingCode.VOLUME_QUARANTINED,
+              it -> it.health().has(VolumeFault.Kind.QUARANTINED),
+              "a quarantined replica",
+              "Follow the finding RepeatedCrash. Otherwise the replica is rebuilt on a spare node"
+                  + " after the grace period, unless it has crashed a second node.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
               FindingCode.VOLUME_FENCING,
               it -> it.health().state() == State.FENCING,
               "a fence in progress",
@@ -274,6 +293,15 @@ final class VolumeFindings {
               "corrupt blocks on a replica",
               "They are repaired from the other replicas. If this persists or recurs, replace the"
                   + " disk.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              FindingCode.REPLICAS_UNVERIFIED,
+              it ->
+                  it.health().has(VolumeFault.Kind.UNVERIFIED)
+                      && it.causes().contains(Cause.RESTARTS),
+              "a replica on a node whose daemon keeps restarting",
+              "Follow the finding NodeRestarting.",
               INSPECT),
           new Rule(
               Severity.WARNING,

@@ -54,6 +54,7 @@ public final class AttachedRepair {
   private boolean waits(Member member) {
     return !member.inSync()
         && member.state() != ReplicaState.FAILED
+        && !cluster.health().isQuarantined(member)
         && cluster.nodes().isReachable(member.node());
   }
 

@@ -129,6 +129,7 @@ public final class DetachedRepair {
                 member ->
                     !member.inSync()
                         && member.state() != ReplicaState.FAILED
+                        && !cluster.health().isQuarantined(member)
                         && !record.membership().durable().isDiverged(member.incarnation())
                         && cluster.nodes().isReachable(member.node()));
   }
@@ -202,6 +203,10 @@ public final class DetachedRepair {
   }
 
   private Step open(VolumeRecord record) throws AgentException {
+    Optional<String> quarantine = cluster.health().quarantine(record);
+    if (quarantine.isPresent()) {
+      return Step.after(POLL_INTERVAL, "the volume is quarantined: %s", quarantine.get());
+    }
     Optional<NodeId> where = coordinatorNode(record.membership());
     if (where.isEmpty()) {
       return Step.after(POLL_INTERVAL, "no in-sync member can be reached");

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.replica;
 
+import io.ashlar.controller.internal.health.Presence;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.PlacementRules;
@@ -51,6 +52,7 @@ public final class MoveProgress {
         && target.state() != ReplicaState.FAILED
         && !nodes.hasFailedPool(target)
         && !nodes.dependencies().isStalled(target)
+        && nodes.observations().presence(target) != Presence.QUARANTINED
         && nodes.find(target.node()).flatMap(PlacementRules.of(record.spec())::violation).isEmpty();
   }
 }

@@ -166,6 +166,7 @@ public final class ReplicaEviction {
                 && !cluster.nodes().isCordoned(member.node())
                 && !cluster.nodes().connectivity().isCutOff(member.node())
                 && !cluster.nodes().dependencies().isStalled(member)
+                && !cluster.health().isQuarantined(member)
             ? 4
             : 0)
         + (misplaced ? 0 : 2)

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.replica;
 
+import io.ashlar.controller.internal.health.Quarantines;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.reconcile.Cluster;
@@ -8,6 +9,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.internal.progress.DependencyProblem;
+import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Rebuilds replicas whose node has been unreachable for a grace period; a returning node only needs
  * a delta resync. There is no grace period when writes are blocked or all disks of its pool have
  * failed. A replica on a node that is cut off from the storage network is treated alike, and so is
- * a replica in a pool with a hung disk.
+ * a replica in a pool with a hung disk, or in quarantine.
  *
  * <p>The lost replica is marked as leaving and kept until its replacement is in sync. If its node
  * returns first, it is reinstated and gets one more grace period to resync. Runs on the volume's
@@ -71,7 +73,7 @@ public final class ReplicaReplacement {
             .dependencies()
             .stalledDisk(member)
             .map(DependencyProblem::duration)
-            .orElseGet(() -> cluster.nodes().awaitedFor(member.node()));
+            .orElseGet(() -> awaitedFor(record, member));
     boolean broken = cluster.nodes().hasFailedPool(member) || cluster.nodes().isGone(member);
     if (member.inSync()) {
       reinstated.remove(member.replica());
@@ -88,6 +90,17 @@ public final class ReplicaReplacement {
                 .plus(cluster.nodes().connectivity().cutOffFor(member.node()))
                 .compareTo(blocksWrites(record) ? Duration.ZERO : grace)
             > 0;
+  }
+
+  /** A replica that has crashed a second node too is not rebuilt: it would crash every node. */
+  private Duration awaitedFor(VolumeRecord record, Member member) {
+    Quarantines quarantines = cluster.nodes().observations().quarantines();
+    if (cluster.nodes().isReachable(member.node())
+        && cluster.health().isQuarantined(member)
+        && quarantines.nodesWithout(Culprit.replica(record.id())).size() <= 1) {
+      return quarantines.age(member.node());
+    }
+    return cluster.nodes().awaitedFor(member.node());
   }
 
   private boolean isServedElsewhere(VolumeRecord record, Member member) {
@@ -129,6 +142,7 @@ public final class ReplicaReplacement {
         && !DrainPolicy.isEvacuating(cluster.nodes(), member.node())
         && !cluster.nodes().hasFailedPool(member)
         && !cluster.nodes().dependencies().isStalled(member)
+        && !cluster.health().isQuarantined(member)
         && (member.inSync() || !cannotResync(member));
   }
 

@@ -116,6 +116,7 @@ final class SourceFollowing {
         && !cluster.nodes().isDraining(member.node())
         && !cluster.nodes().connectivity().isCutOff(member.node())
         && !cluster.nodes().hasFailedPool(member)
-        && !cluster.nodes().dependencies().isStalled(member);
+        && !cluster.nodes().dependencies().isStalled(member)
+        && !cluster.health().isQuarantined(member);
   }
 }

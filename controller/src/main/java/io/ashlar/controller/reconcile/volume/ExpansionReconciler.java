@@ -53,7 +53,7 @@ public final class ExpansionReconciler {
                   left.add(member.replica());
                   problem.append(why.getMessage()).append("; ");
                 }));
-    if (inSyncLeft(record, left)) {
+    if (inSyncLeft(record, left) || isQuarantinedWhereAttached(record)) {
       promptCoordinator(record).ifPresent(why -> problem.append(why.getMessage()));
       record.replicas().stream()
           .filter(member -> record.attachedTo(member.node()))
@@ -71,14 +71,25 @@ public final class ExpansionReconciler {
     return left.isEmpty() ? Step.AGAIN : Step.after(RETRY, "%s", problem);
   }
 
-  /** Whether every pending replica is unreachable and no coordinator waits for it. */
+  /**
+   * Whether every pending replica is unreachable or quarantined, and no coordinator waits for it.
+   */
   public boolean waitsOnlyForUnreachable(VolumeRecord record) {
     List<Long> noted = record.operations().expanding().map(Expanding::replicas).orElse(List.of());
     boolean attached = record.membership().attachment().isPresent();
     return record.replicas().stream()
         .filter(member -> noted.contains(member.replica()))
         .noneMatch(
-            member -> cluster.nodes().isReachable(member.node()) || (attached && member.inSync()));
+            member ->
+                (cluster.nodes().isReachable(member.node())
+                        && !cluster.health().isQuarantined(member))
+                    || (attached && member.inSync()));
+  }
+
+  /** That node refuses the new size until the replica is retried. */
+  private boolean isQuarantinedWhereAttached(VolumeRecord record) {
+    return record.replicas().stream()
+        .anyMatch(it -> record.attachedTo(it.node()) && cluster.health().isQuarantined(it));
   }
 
   /** Whether an in-sync replica is pending, so that the device must not grow yet. */

@@ -45,6 +45,11 @@ final class CoordinatorRequests {
         () -> {
           VolumeId volume = new VolumeId(request.getVolumeId());
           Coordinators home = loops.assign(volume);
+          Optional<Status> quarantine = home.quarantine(volume);
+          if (quarantine.isPresent()) {
+            observer.onError(quarantine.get().asRuntimeException());
+            return;
+          }
           home.loop()
               .execute(
                   () -> {

@@ -58,6 +58,7 @@ public final class VolumesResource implements Resource {
                       VolumeFault.Kind.REPLICAS_DIFFER,
                       VolumeFault.Kind.CORRUPT_BLOCKS,
                       VolumeFault.Kind.STALLED,
+                      VolumeFault.Kind.QUARANTINED,
                       VolumeFault.Kind.UNVERIFIED)
                   .map(VolumeFault.Kind::reason))
           .toList();

@@ -1,0 +1,136 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.internal.quarantine.Culprit;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One volume's coordinator or replicas throw whenever they run, while users act and other faults
+ * strike. The bug must not spread, cost data or stop another volume, and a retry must repair it.
+ */
+final class QuarantineScenario {
+  private static final long POOL_BYTES = 100L << 30;
+  private static final List<Fault> FAULTS =
+      List.of(Fault.NODE_OUTAGE, Fault.CONTROLLER_CRASH, Fault.LEADER_CHANGE, Fault.FLAKY_API);
+
+  private final ClusterRun run;
+  private final World world;
+  private final Timeline timeline;
+  private final Set<ModelNode> buggy = new HashSet<>();
+  private final Set<ModelNode> crashed = new HashSet<>();
+  private Truth victim;
+  private Culprit culprit;
+
+  QuarantineScenario(ClusterRun run) {
+    this.run = run;
+    this.world = run.world;
+    this.timeline = run.timeline;
+  }
+
+  void run() {
+    for (int index = 0; index < 6; index++) {
+      world.addNode("zone" + index % 2, POOL_BYTES);
+    }
+    timeline.runUntilCalm();
+    Users users = new Users(world, timeline, POOL_BYTES / 10);
+    for (int count = 0; count < 4; count++) {
+      users.create();
+    }
+    timeline.runUntilCalm();
+    run.everyRound(this::crashNodes);
+    for (Culprit.Kind kind : List.of(Culprit.Kind.REPLICA, Culprit.Kind.COORDINATOR)) {
+      episode(world.pick(world.claims), kind, users);
+    }
+  }
+
+  private void episode(ModelClaim claim, Culprit.Kind kind, Users users) {
+    victim = claim.volume;
+    culprit = new Culprit(kind, victim.id.value());
+    boolean local = kind == Culprit.Kind.REPLICA && world.random.nextBoolean();
+    List<ModelReplica> before = List.copyOf(victim.replicas);
+    buggy.addAll(local ? List.of(world.pick(before).node) : world.nodes.values());
+    timeline.note("injected_bugs", culprit);
+    timeline.run(Duration.ofMinutes(1));
+    if (kind == Culprit.Kind.COORDINATOR) {
+      claim.podNode = null; // the pod is rescheduled
+    } else {
+      users.expand(claim);
+    }
+    timeline.run(Duration.ofMinutes(30));
+    Violation.require(
+        crashed.size() <= (kind == Culprit.Kind.COORDINATOR ? 1 : before.size() + 1),
+        "the bug spreads to %s",
+        crashed);
+    if (local && before.size() > 1) {
+      Violation.require(
+          victim.good().filter(it -> !it.isQuarantined()).count() >= before.size(),
+          "a quarantined replica is not rebuilt: %s",
+          victim);
+      world.count("quarantines_rebuilt");
+    }
+    checkFindings(claim);
+
+    Runnable ending = run.faults.start(world.pick(FAULTS), victim);
+    timeline.run(Duration.ofSeconds(world.pick(List.of(20, 700))));
+    ending.run();
+    timeline.run(Duration.ofMinutes(2));
+
+    timeline.note("retries", crashed);
+    buggy.clear();
+    for (ModelNode node : world.nodes.values()) {
+      if (crashed.remove(node)) {
+        node.crashes = node.crashes.retried(world.loop.epochMillis());
+        restart(node);
+      }
+    }
+    timeline.runUntilCalm();
+    Violation.require(victim.good().findAny().isPresent(), "data is lost: %s", victim);
+    new ConvergenceChecks(world).check(world.controllers.any());
+  }
+
+  private void checkFindings(ModelClaim claim) {
+    var findings = world.controllers.any().client().findingsByVolume();
+    Set<String> codes = findings.getOrDefault(victim.id.value(), Set.of());
+    Violation.require(
+        codes.contains("RepeatedCrash") && !codes.contains("DataLost"),
+        "the findings are %s",
+        codes);
+    for (ModelClaim other : world.claims) {
+      ModelCoordinator coordinator =
+          other == claim ? null : other.podNode.coordinators.get(other.volume.id);
+      Violation.require(
+          other == claim || (coordinator != null && coordinator.isServing()),
+          "another volume does not serve: %s",
+          other.volume);
+    }
+  }
+
+  private void crashNodes() {
+    for (ModelNode node : world.nodes.values()) {
+      if (buggy.contains(node) && node.up && runsCulprit(node)) {
+        timeline.note("daemon_crashes", node.id);
+        crashed.add(node);
+        node.crashes =
+            node.crashes.after(culprit, new IllegalStateException(), world.loop.epochMillis());
+        restart(node);
+      }
+    }
+  }
+
+  private boolean runsCulprit(ModelNode node) {
+    if (culprit.kind() == Culprit.Kind.COORDINATOR) {
+      return node.coordinators.containsKey(victim.id);
+    }
+    return node.of(victim.id).stream().anyMatch(it -> !it.isQuarantined());
+  }
+
+  /** The machine stays up. */
+  private static void restart(ModelNode node) {
+    String bootId = node.bootId;
+    node.stop();
+    node.start();
+    node.bootId = bootId;
+  }
+}
