@@ -1929,7 +1929,7 @@ spec:
       containers:
         - name: device-holder
           image: ashlar.io/ashlar:0.7.0
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           args: [device-holder, --socket, /run/ashlar/holder.sock]
           securityContext:
             allowPrivilegeEscalation: false
@@ -2004,7 +2004,7 @@ spec:
       containers:
         - name: nfs-gateway
           image: ashlar.io/ashlar:0.7.0
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           args:
             - nfs-gateway
             - --node-id=$(NODE_NAME)
@@ -2106,7 +2106,7 @@ spec:
       containers:
         - name: node
           image: ashlar.io/ashlar:0.7.0
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           args:
             - node
             - --node-id=$(NODE_NAME)
@@ -2273,7 +2273,7 @@ spec:
       containers:
         - name: controller
           image: ashlar.io/ashlar:0.7.0
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           args:
             - controller
             - --store=kubernetes
@@ -2565,7 +2565,7 @@ template:
     containers:
       - name: guard
         image: ashlar.io/ashlar:0.7.0
-        imagePullPolicy: IfNotPresent
+        imagePullPolicy: Never
         command: [sleep, infinity]
         securityContext:
           allowPrivilegeEscalation: false

@@ -21,7 +21,8 @@ annotations: {{- toYaml . | nindent 2 }}
 
 {{- define "ashlar.image" -}}
 image: {{ .Values.image.name }}
-imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{- /* ashlar.io names images that were loaded into the nodes. The domain is not the project's. */}}
+imagePullPolicy: {{ hasPrefix "ashlar.io/" .Values.image.name | ternary "Never" .Values.image.pullPolicy }}
 {{- end }}
 
 {{- /* Keeps a pod off the nodes that cannot run the image, and off virtual nodes, where it would stay pending. */}}

@@ -17,7 +17,6 @@ spec:
       enableServiceLinks: false
       containers:
         - name: load
-          imagePullPolicy: IfNotPresent
           args: [bench-load]
           resources:
             requests: {cpu: 100m, memory: 256Mi}

@@ -13,7 +13,6 @@ spec:
   enableServiceLinks: false
   containers:
     - name: copy
-      imagePullPolicy: IfNotPresent
       args: [migrate-copy]
       terminationMessagePolicy: FallbackToLogsOnError
       resources:

@@ -33,7 +33,6 @@ deployments:
         enableServiceLinks: false
         containers:
           - name: target
-            imagePullPolicy: IfNotPresent
             args: [iscsi-target, --device=/dev/ashlar-export, --chap-dir=/etc/chap]
             ports: [{name: iscsi, containerPort: 3260}]
             readinessProbe: {tcpSocket: {port: iscsi}, periodSeconds: 2}

@@ -13,7 +13,6 @@ spec:
   containers:
     - name: preflight
       image: ashlar
-      imagePullPolicy: IfNotPresent
       args: [preflight, --output=json, --data-dir=/data]
       securityContext: {privileged: true}
       volumeMounts:

@@ -6,6 +6,7 @@ import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.claim.ObjectApi;
 import io.ashlar.cli.internal.claim.Pending;
+import io.ashlar.cli.internal.client.ContainerImages;
 import io.ashlar.cli.internal.client.Kubernetes;
 import io.ashlar.cli.internal.client.binding.Urls;
 import io.ashlar.model.VolumeParameter;
@@ -107,8 +108,7 @@ public final class JobRun implements BenchRun {
     ObjectNode pod = job.withObject("/spec/template/spec");
     pod.set("imagePullSecrets", daemon.get("imagePullSecrets"));
     pod.set("nodeSelector", daemon.get("nodeSelector"));
-    pod.withObject("/containers/0")
-        .put("image", daemon.at("/containers/0/image").asText())
+    ContainerImages.set(pod.withObject("/containers/0"), daemon.at("/containers/0/image").asText())
         .withArray("/args")
         .add("--seconds=" + spec.each().toSeconds());
     if (!spec.node().isEmpty()) {

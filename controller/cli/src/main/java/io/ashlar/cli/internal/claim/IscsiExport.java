@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.ContainerImages;
 import io.ashlar.cli.internal.client.Kubernetes;
 import io.ashlar.cli.internal.client.binding.Document;
 import io.ashlar.cli.internal.client.binding.Urls;
@@ -214,8 +215,8 @@ public final class IscsiExport {
     pod.withObject("/volumes/0/persistentVolumeClaim").put("claimName", claim.name());
     pod.withObject("/volumes/1/secret").put("secretName", secretName());
     ObjectNode container = pod.withObject("/containers/0");
-    container.put(
-        "image", options.image().isEmpty() ? daemonImage(ashlarNamespace) : options.image());
+    ContainerImages.set(
+        container, options.image().isEmpty() ? daemonImage(ashlarNamespace) : options.image());
     ArrayNode arguments =
         container.withArray("/args").add("--name=" + targetName()).add("--serial=" + serial);
     options.initiators().forEach(initiator -> arguments.add("--initiator=" + initiator));

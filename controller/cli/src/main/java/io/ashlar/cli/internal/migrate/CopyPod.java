@@ -8,6 +8,7 @@ import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.claim.ClaimId;
 import io.ashlar.cli.internal.claim.ObjectApi;
 import io.ashlar.cli.internal.claim.Pending;
+import io.ashlar.cli.internal.client.ContainerImages;
 import io.ashlar.cli.internal.client.Kubernetes;
 import io.ashlar.cli.internal.client.binding.Urls;
 import java.util.Optional;
@@ -122,7 +123,7 @@ record CopyPod(ObjectApi api, ClaimId claim, String name) {
   private ObjectNode manifest(Spec spec) {
     ObjectNode pod = Kubernetes.template("copy-pod");
     pod.withObject("/metadata").put("name", name);
-    ObjectNode container = pod.withObject("/spec/containers/0").put("image", spec.image());
+    ObjectNode container = ContainerImages.set(pod.withObject("/spec/containers/0"), spec.image());
     ArrayNode arguments = container.withArray("/args");
     addVolume(pod, "target", spec.target(), spec.block());
     String parent = spec.block() ? DEVICES : "/";

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.ContainerImages;
 import io.ashlar.cli.internal.client.Kubernetes;
 import io.ashlar.internal.network.NetworkSelector;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class NodeProbes {
   private static final Set<String> PULL_ERRORS =
-      Set.of("ErrImagePull", "ImagePullBackOff", "InvalidImageName");
+      Set.of("ErrImagePull", "ErrImageNeverPull", "ImagePullBackOff", "InvalidImageName");
 
   /** For the network check, if Ashlar or something else has the node daemon's ports. */
   private static final int SPARE_PORT = 7438;
@@ -64,7 +65,7 @@ public final class NodeProbes {
     kubernetes = cluster.kubernetes();
     replicationPort = ports.size() > 1 ? ports.get(1) : Peer.REPLICATION_PORT;
     pods = Kubernetes.inNamespace(cluster.namespace(), "/pods");
-    template.withObject("/spec/containers/0").put("image", image);
+    ContainerImages.set(template.withObject("/spec/containers/0"), image);
     ports.forEach(port -> template.withArray("/spec/containers/0/args").add("--ports=" + port));
     template.withObject("/spec/volumes/0/hostPath").put("path", dataDir.toString());
   }
@@ -198,7 +199,7 @@ public final class NodeProbes {
             "image",
             false,
             "the check did not run: " + reason,
-            "Make sure that the node can pull the image, and that it suits the node's"
+            "Make sure that the node has the image or can pull it, and that it suits the node's"
                 + " architecture."));
   }
 }
