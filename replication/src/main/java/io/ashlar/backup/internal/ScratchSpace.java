@@ -1,7 +1,7 @@
 package io.ashlar.backup.internal;
 
 import io.ashlar.backup.BackupException;
-import io.ashlar.disk.internal.MemoryFileSystems;
+import io.ashlar.internal.memory.MemoryFileSystems;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

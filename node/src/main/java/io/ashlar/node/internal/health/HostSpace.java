@@ -1,7 +1,7 @@
 package io.ashlar.node.internal.health;
 
 import io.ashlar.control.v1.HostShortage;
-import io.ashlar.disk.internal.MemoryFileSystems;
+import io.ashlar.internal.memory.MemoryFileSystems;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

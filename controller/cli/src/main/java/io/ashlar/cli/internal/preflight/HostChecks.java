@@ -1,7 +1,7 @@
 package io.ashlar.cli.internal.preflight;
 
 import io.ashlar.cli.internal.view.Sizes;
-import io.ashlar.disk.internal.MemoryFileSystems;
+import io.ashlar.internal.memory.MemoryFileSystems;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,4 +1,4 @@
-package io.ashlar.disk.internal;
+package io.ashlar.internal.memory;
 
 import java.io.IOException;
 import java.nio.file.Files;
