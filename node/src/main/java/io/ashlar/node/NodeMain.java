@@ -9,7 +9,7 @@ import io.ashlar.node.disk.DiskOrdersDamagedException;
 import io.ashlar.node.disk.NoDeviceException;
 import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.disk.RosterDamagedException;
-import io.ashlar.node.internal.network.ListenAddress;
+import io.ashlar.control.internal.network.ListenAddress;
 import io.ashlar.store.StoreOpenException;
 import io.ashlar.tls.Tls;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.ashlar.control.HostPort;
 import io.ashlar.guard.RareLog;
 import io.ashlar.model.NodeId;
 import io.ashlar.node.disk.Remedies;
-import io.ashlar.node.internal.network.ListenAddress;
+import io.ashlar.control.internal.network.ListenAddress;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

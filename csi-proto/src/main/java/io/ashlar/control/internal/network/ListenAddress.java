@@ -1,4 +1,4 @@
-package io.ashlar.node.internal.network;
+package io.ashlar.control.internal.network;
 
 import io.ashlar.control.HostPort;
 import java.net.InetAddress;
