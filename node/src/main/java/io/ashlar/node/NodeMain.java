@@ -1,5 +1,6 @@
 package io.ashlar.node;
 
+import io.ashlar.control.internal.network.ListenAddress;
 import io.ashlar.disk.DiskInUseException;
 import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.grpc.GrpcLog;
@@ -9,7 +10,6 @@ import io.ashlar.node.disk.DiskOrdersDamagedException;
 import io.ashlar.node.disk.NoDeviceException;
 import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.disk.RosterDamagedException;
-import io.ashlar.control.internal.network.ListenAddress;
 import io.ashlar.store.StoreOpenException;
 import io.ashlar.tls.Tls;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.ashlar.node.gateway;
 
 import io.ashlar.control.HostPort;
+import io.ashlar.control.internal.network.ListenAddress;
 import io.ashlar.guard.RareLog;
 import io.ashlar.model.NodeId;
 import io.ashlar.node.disk.Remedies;
-import io.ashlar.control.internal.network.ListenAddress;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
