@@ -144,6 +144,18 @@ public enum VolumeParameter {
       ParameterType.FLAG,
       "false",
       "The production checklist asks for no backup or drill of the volume, as for a cache."),
+  MEMBER_GROUP(
+      Support.MUTABLE,
+      ParameterType.LABEL_KEY,
+      "",
+      "Keeps the single replicas of a namespace's volumes with this value apart; none opts out. By"
+          + " default, claims that differ only in their last number form a group."),
+  STAY_ON_DRAIN(
+      Support.MUTABLE,
+      ParameterType.FLAG,
+      "false",
+      "A Kubernetes drain leaves a single replica on its node. It is lost if that machine is"
+          + " deleted."),
   NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),

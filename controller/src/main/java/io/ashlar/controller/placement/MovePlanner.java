@@ -1,13 +1,14 @@
 package io.ashlar.controller.placement;
 
+import io.ashlar.controller.internal.space.Siblings;
 import io.ashlar.controller.placement.Move.Reason;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.Internal;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -24,8 +25,9 @@ import java.util.stream.Stream;
  * Pure.
  *
  * <p>Every move lowers one of (rule violations, replicas in another class, data in nearly full
- * pools, volumes without their local replica, replica pairs that share a domain, sum of squared
- * replica counts of the nodes) and raises none before it, so moves converge.
+ * pools, volumes without their local replica, replica pairs that share a node or a domain, sum of
+ * squared replica counts of the nodes) and raises none before it, so moves converge. The single
+ * replicas of an application's members count as replicas of one volume.
  */
 public final class MovePlanner {
   /** Nodes are balanced while their replica counts differ by less than either threshold. */
@@ -33,9 +35,13 @@ public final class MovePlanner {
 
   private static final int LOAD_GAP_PERCENT = 20;
 
+  /** A shared node counts for more than any number of shared domains. */
+  private static final long SHARED_NODE = 1 << 20;
+
   private final Placement placement;
   private final Map<NodeId, Candidate> nodes = new HashMap<>();
   private final Function<NodeId, Duration> stableFor;
+  private Function<VolumeRecord, List<VolumeRecord>> siblings = _ -> List.of();
 
   /**
    * @param crowding change in the number of replica pairs that share a failure domain
@@ -60,6 +66,13 @@ public final class MovePlanner {
     candidates.forEach(it -> nodes.put(it.id(), it));
   }
 
+  /** Keeps each volume apart from the other members of its application. */
+  @Internal
+  public MovePlanner apartFrom(Function<VolumeRecord, List<VolumeRecord>> members) {
+    siblings = members;
+    return this;
+  }
+
   /** Describes a replica that breaks the volume's rules, if there is one. */
   public Optional<String> violation(VolumeRecord volume) {
     PlacementRules rules = PlacementRules.of(volume.spec());
@@ -76,6 +89,13 @@ public final class MovePlanner {
   /** Whether two replicas are in one failure domain. Only then can a move spread them. */
   public boolean sharesDomain(VolumeRecord volume) {
     PlacementRules rules = PlacementRules.of(volume.spec());
+    List<NodeId> taken = Siblings.nodesOf(siblings.apply(volume));
+    if (!taken.isEmpty()) {
+      return volume.replicas().stream()
+          .anyMatch(
+              it ->
+                  nodes.containsKey(it.node()) && crowding(rules, taken, nodes.get(it.node())) > 0);
+    }
     List<String> domains =
         volume.replicas().stream()
             .map(it -> nodes.get(it.node()))
@@ -146,10 +166,11 @@ public final class MovePlanner {
     }
     Set<NodeId> holders = volume.replicas().stream().map(Member::node).collect(Collectors.toSet());
     PlacementRequest request = PlacementRequest.more(1, volume.spec(), holders, Set.of());
+    List<NodeId> taken = Siblings.nodesOf(siblings.apply(volume));
     return holders.stream()
         .map(nodes::get)
         .filter(from -> mayLeave(volume, request.rules(), from, reason))
-        .flatMap(from -> options(request, from))
+        .flatMap(from -> options(request, from, taken))
         .filter(it -> holders.size() > 1 || !it.to().node().mayHaveStandInPool())
         .filter(it -> improves(volume, it, reason) && isStable(it.to().id(), reason))
         .filter(it -> placement.rejection(requestFor(request, it, reason), it.to()).isEmpty())
@@ -159,6 +180,7 @@ public final class MovePlanner {
         .min(
             Comparator.comparing(Option::changesNode)
                 .thenComparingLong(Option::crowding)
+                .thenComparing(it -> !taken.isEmpty() && !volume.usedBy(it.to().id()))
                 .thenComparingInt(it -> -it.loadGap())
                 .thenComparing(it -> it.from().id())
                 .thenComparing(it -> it.to().id()))
@@ -179,22 +201,39 @@ public final class MovePlanner {
         : request;
   }
 
-  private Stream<Option> options(PlacementRequest request, Candidate from) {
-    PlacementRules rules = request.rules();
-    List<String> others =
-        request.holders().stream()
-            .filter(id -> !id.equals(from.id()))
-            .map(id -> rules.domain(nodes.get(id).node()))
+  /**
+   * @param taken the nodes of the other members of the volume's application
+   */
+  private Stream<Option> options(PlacementRequest request, Candidate from, List<NodeId> taken) {
+    List<NodeId> others =
+        Stream.concat(
+                request.holders().stream().filter(id -> !id.equals(from.id())), taken.stream())
             .toList();
-    long before = Collections.frequency(others, rules.domain(from.node()));
+    long before = crowding(request.rules(), others, from);
     return nodes.values().stream()
-        .map(
-            to ->
-                new Option(
-                    from, to, Collections.frequency(others, rules.domain(to.node())) - before));
+        .map(to -> new Option(from, to, crowding(request.rules(), others, to) - before));
   }
 
-  private static boolean mayLeave(
+  private long crowding(PlacementRules rules, List<NodeId> others, Candidate node) {
+    String domain = rules.domain(node.node());
+    long crowding = 0;
+    for (NodeId other : others) {
+      if (other.equals(node.id())) {
+        crowding += SHARED_NODE;
+      } else if (nodes.containsKey(other) && rules.domain(nodes.get(other).node()).equals(domain)) {
+        crowding++;
+      }
+    }
+    return crowding;
+  }
+
+  /** Two members whose pods share a node part all the same. */
+  private boolean isUsedBesideSibling(VolumeRecord volume, NodeId node) {
+    return siblings.apply(volume).stream()
+        .anyMatch(it -> it.usedBy(node) && it.membership().memberOn(node).isPresent());
+  }
+
+  private boolean mayLeave(
       VolumeRecord volume, PlacementRules rules, Candidate from, Reason reason) {
     return switch (reason) {
       case RULES -> rules.violation(from.node()).isPresent();
@@ -206,7 +245,7 @@ public final class MovePlanner {
               .isPresent();
       case SPACE -> PoolUsage.CRITICAL.isReached(from.node());
       case LOCALITY -> lacksLocalReplica(volume);
-      case SPREAD -> !volume.usedBy(from.id());
+      case SPREAD -> !volume.usedBy(from.id()) || isUsedBesideSibling(volume, from.id());
       case LOAD ->
           !volume.attachedTo(from.id())
               && !volume.changesClass()
@@ -220,7 +259,7 @@ public final class MovePlanner {
   private static boolean improves(VolumeRecord volume, Option option, Reason reason) {
     return switch (reason) {
       case RULES, CLASS -> true;
-      case SPACE -> option.crowding() <= 0;
+      case SPACE -> option.crowding() <= 0 || volume.spec().copies() == 1;
       case LOCALITY -> volume.attachedTo(option.to().id()) && option.crowding() <= 0;
       case SPREAD -> option.crowding() < 0;
       case LOAD ->

@@ -11,6 +11,7 @@ import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.state.internal.MemberGroup;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
@@ -330,6 +331,10 @@ public record VolumeRecord(
   @Override
   public Set<String> secondaryTerms() {
     Set<String> terms = Sets.union(SnapshotTerms.of(id, snapshots), VolumeHistory.claimTerms(this));
+    Optional<String> group = MemberGroup.of(this);
+    if (group.isPresent()) {
+      terms = Sets.union(terms, Set.of(group.get()));
+    }
     if (trashed()) {
       return Sets.union(terms, Set.of(TrashEntry.TERM));
     }

@@ -249,6 +249,10 @@ public record VolumeSpec(
 
   /** The feature level that the keys of its settings need. */
   int settingsLevel() {
+    if (settings.containsKey(VolumeParameter.MEMBER_GROUP.key())
+        || settings.containsKey(VolumeParameter.STAY_ON_DRAIN.key())) {
+      return Feature.MEMBER_PARAMETERS.level();
+    }
     if (settings.containsKey(VolumeParameter.BYTES_PER_INODE.key())
         || settings.containsKey(VolumeParameter.BACKUP_EXEMPT.key())) {
       return Feature.INODE_AND_BACKUP_PARAMETERS.level();

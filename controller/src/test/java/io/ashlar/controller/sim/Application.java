@@ -334,7 +334,11 @@ final class Application {
 
   void cancel(Operation operation, boolean force) {
     timeline.note("cancellations", operation.id());
-    if (operation.kind() == Operation.Kind.CLONE && operation.status().cancellable()) {
+    boolean discardsClone =
+        operation.kind() == Operation.Kind.CLONE && operation.status().cancellable();
+    boolean discardsStandby =
+        operation.kind() == Operation.Kind.RESTORE && force && operation.forcedLoss().isPresent();
+    if (discardsClone || discardsStandby) {
       world.truth(new VolumeId(operation.volumes().getFirst().id())).wanted = false;
     }
     site.operations().cancel(operation, force, site.services().deadline());

@@ -281,6 +281,11 @@ public enum FindingCode {
       "A node is cordoned or draining, and takes no new replicas.",
       "Uncordon it after the maintenance.",
       "nodes.md#drain-a-node"),
+  MEMBERS_SHARE_NODE(
+      "One node holds the only replicas of several members of an application that replicates"
+          + " itself.",
+      "Uncordon or add a node with free space. The replicas then part by themselves.",
+      ""),
   NODE_RESTARTING(
       "A node's daemon has restarted three times within ten minutes, and again in the last minute.",
       "Unless you restarted it, read the end of each run in its log, and check whether it was"

@@ -313,6 +313,9 @@ public final class StatusService {
         new CrashFindings(
                 cluster.nodes().observations(), cluster.nodes()::isReachable, records, name)
             .all());
+    if (nodes.stream().filter(it -> !it.computeOnly()).count() > 1) {
+      all.addAll(MemberFindings.of(records, name));
+    }
     all.addAll(network.all());
     all.addAll(OperationFindings.of(stalled.get()));
     sources.forEach(it -> all.addAll(it.get()));

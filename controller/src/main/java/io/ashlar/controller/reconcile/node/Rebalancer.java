@@ -3,6 +3,7 @@ package io.ashlar.controller.reconcile.node;
 import com.google.common.collect.Comparators;
 import io.ashlar.controller.internal.space.Ledger;
 import io.ashlar.controller.internal.space.PoolId;
+import io.ashlar.controller.internal.space.Siblings;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.placement.Move;
@@ -104,9 +105,10 @@ public final class Rebalancer {
           diskClass,
           _ ->
               new MovePlanner(
-                  cluster.placement(),
-                  cluster.space().view().leftForMoves(diskClass),
-                  this::stableFor));
+                      cluster.placement(),
+                      cluster.space().view().leftForMoves(diskClass),
+                      this::stableFor)
+                  .apartFrom(new Siblings(cluster.volumes().cached())::of));
     }
 
     MovePlanner of(VolumeRecord volume) {

@@ -7,6 +7,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.Internal;
 import java.util.Comparator;
 import java.util.List;
@@ -37,6 +38,10 @@ public final class DrainPolicy {
   /** How many in-sync replicas the volume needs on other nodes before this one may go. */
   @Internal
   public static int needed(NodeDirectory nodes, VolumeRecord record, NodeId node) {
+    if (record.spec().copies() == 1
+        && VolumeParameter.STAY_ON_DRAIN.isTrueIn(record.spec().settings())) {
+      return 0;
+    }
     List<Member> own = record.replicas().stream().filter(it -> it.node().equals(node)).toList();
     return !own.isEmpty() && own.stream().allMatch(nodes.claims()::follows)
         ? Math.min(record.spec().copiesToWrite(), record.spec().copies() - 1)

@@ -1,6 +1,7 @@
 package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.internal.drain.Drains;
+import io.ashlar.controller.internal.space.Siblings;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
@@ -19,6 +20,7 @@ import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -77,7 +79,7 @@ public final class ReplicaAddition {
         && following.awaitsSite(record)) {
       return Step.DONE;
     }
-    PlacementRequest request = request(record, avoided(record.id()));
+    PlacementRequest request = apartFromSiblings(record, avoided(record.id()));
     Consumer<Placement.Chosen> claim =
         chosen -> cluster.volumes().swap(volume, adding(record, chosen));
     Set<NodeId> cordoned =
@@ -87,6 +89,20 @@ public final class ReplicaAddition {
             || (!cordoned.isEmpty()
                 && cluster.space().admitReplica(record, request, cordoned, claim));
     return admitted ? Step.AGAIN : Step.DONE;
+  }
+
+  /** A member shares a node with another only if it fits nowhere else. */
+  private PlacementRequest apartFromSiblings(VolumeRecord record, Set<NodeId> avoided) {
+    List<VolumeRecord> siblings = new Siblings(cluster.volumes().cached()).of(record);
+    if (!siblings.isEmpty()) {
+      Set<NodeId> without = new HashSet<>(avoided);
+      without.addAll(Siblings.nodesOf(siblings));
+      PlacementRequest apart = request(record, without);
+      if (!cluster.space().planReplicas(record, apart).chosen().isEmpty()) {
+        return apart;
+      }
+    }
+    return request(record, avoided);
   }
 
   private VolumeRecord adding(VolumeRecord record, Placement.Chosen chosen) {

@@ -1,0 +1,124 @@
+package io.ashlar.controller.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.MemberGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Three members with one replica each, on three nodes. */
+final class MemberGroupsTest {
+  private ClusterRun run;
+  private World world;
+  private List<ModelNode> nodes;
+
+  private void install(long seed, Map<String, String> parameters) {
+    run = new ClusterRun(seed, Preset.PLACEMENT);
+    world = run.world;
+    for (int index = 0; index < 3; index++) {
+      world.addNode("zone", 100L << 30);
+    }
+    nodes = List.copyOf(world.nodes.values());
+    run.timeline.runUntilCalm();
+    for (ModelNode node : nodes) {
+      ModelClaim claim = new ModelClaim(world, "zk-" + node.id, 1L << 30, 0, "soft");
+      claim.wantsPod = true;
+      world.claims.add(claim);
+      run.timeline.note("user_creates", claim.name);
+      run.timeline.run(Duration.ofMinutes(1));
+      claim.podNode = claim.volume.replicas.getFirst().node;
+      world.controllers.any().client().set(claim.volume.id, parameters);
+    }
+    run.timeline.runUntilCalm();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void membersPartAfterEachDrainAndAreReportedMeanwhile(long seed) {
+    install(seed, Map.of("ashlar.io/member-group", "zk"));
+    for (ModelNode node : nodes) {
+      ModelClaim member = drain(node);
+      assertThat(codesOf(member)).contains("MembersShareNode");
+      Runnable ending = run.faults.startInControlPlane();
+      uncordon(node, member);
+      run.timeline.run(Duration.ofSeconds(world.random.nextInt(120)));
+      ending.run();
+      run.timeline.note("faults_ended", "");
+      run.timeline.runUntilCalm();
+      assertThat(nodes).allMatch(it -> it.all().size() == 1);
+      assertThat(codesOf(member)).doesNotContain("MembersShareNode");
+      world.claims.forEach(it -> it.podNode = it.volume.replicas.getFirst().node);
+      run.timeline.runUntilCalm();
+    }
+  }
+
+  @Test
+  void aDrainCopiesNothingOfAVolumeThatStays() {
+    install(1, Map.of("ashlar.io/stay-on-drain", "true"));
+    long created = world.counters.get("replicas_created");
+    // The model's own check would refuse to release a node with a last replica.
+    world.claims.forEach(it -> it.volume.wanted = false);
+    for (ModelNode node : nodes) {
+      uncordon(node, drain(node));
+      run.timeline.runUntilCalm();
+    }
+    assertThat(world.counters.get("replicas_created")).isEqualTo(created);
+  }
+
+  @Test
+  void claimsThatDifferOnlyInTheirLastNumberAreMembers() {
+    install(1, Map.of("ashlar.io/replicas", "0"));
+    assertThat(group("a", "data-zk-0")).isPresent().isEqualTo(group("a", "data-zk-12"));
+    assertThat(group("a", "data-0-my-kafka-0")).isEqualTo(group("a", "data-0-my-kafka-1"));
+    assertThat(group("a", "data-0-my-kafka-0")).isNotEqualTo(group("a", "data-1-my-kafka-0"));
+    assertThat(group("a", "pg-1-wal")).isEqualTo(group("a", "pg-2-wal"));
+    assertThat(group("a", "pg-1-wal")).isNotEqualTo(group("a", "pg-1"));
+    assertThat(group("a", "data-zk-0")).isNotEqualTo(group("b", "data-zk-1"));
+    assertThat(group("a", "logs2")).isEmpty();
+  }
+
+  private Optional<String> group(String namespace, String claim) {
+    VolumeRecord volume = world.records().getFirst();
+    return MemberGroup.of(
+        volume.withSpec(
+            volume.spec().withClaim(new ClaimState(namespace, claim, Map.of()), Map.of())));
+  }
+
+  private ModelClaim drain(ModelNode node) {
+    ModelClaim member = world.claimOf(node.all().getFirst().volume.id).orElseThrow();
+    member.wantsPod = false; // its anti-affinity leaves it no other node
+    run.timeline.note("drains", node);
+    world.kubernetes.drain(node);
+    assertThat(
+            run.timeline.runUntil(
+                Duration.ofHours(1), () -> !world.kubernetes.guards.contains(node.id)))
+        .isTrue();
+    run.timeline.run(Duration.ofMinutes(1));
+    return member;
+  }
+
+  private void uncordon(ModelNode node, ModelClaim member) {
+    run.timeline.note("uncordons", node);
+    world.kubernetes.evicting.remove(node.id);
+    world.kubernetes.cordoned.remove(node.id);
+    member.wantsPod = true;
+    member.podNode = node;
+  }
+
+  private Set<String> codesOf(ModelClaim member) {
+    return world
+        .controllers
+        .any()
+        .client()
+        .findingsByVolume()
+        .getOrDefault(member.volume.id.value(), Set.of());
+  }
+}
