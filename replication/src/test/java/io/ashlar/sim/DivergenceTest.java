@@ -53,10 +53,26 @@ final class DivergenceTest {
   }
 
   @Test
-  void eachSideCountsWhatOnlyTheOtherHas() {
+  void aHoleBeforeALaterWriteMayBeADiscardAndCountsAgainstBothSides() {
     write(0, 8);
     forget(0, 0, 1);
     forget(1, 4, 3);
+
+    ComparisonProgress found = compare();
+
+    assertThat(found.sides()).containsExactly(new Side(1, 4, true), new Side(2, 4, true));
+    assertThat(found.certainReplica()).isEmpty();
+  }
+
+  @Test
+  void eachSideCountsWhatOnlyTheOtherHas() {
+    for (long extent = 0; extent < 4; extent++) {
+      write(extent * EXTENT_BLOCKS, 1);
+    }
+    write(4L * EXTENT_BLOCKS, 1);
+    for (long extent = 0; extent < 4; extent++) {
+      forget(extent == 0 ? 0 : 1, extent * EXTENT_BLOCKS, 1);
+    }
 
     ComparisonProgress found = compare();
 
