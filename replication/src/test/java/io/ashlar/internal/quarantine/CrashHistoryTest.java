@@ -10,18 +10,18 @@ import org.junit.jupiter.api.Test;
 final class CrashHistoryTest {
   private static final Culprit REPLICA = Culprit.replica(new VolumeId("vol-1"));
   private static final Culprit DISK = Culprit.disk("fast", 7);
-  private static final Exception BUG = new IllegalStateException("broken");
+  private final Exception bug = new IllegalStateException("broken");
   private static final long WINDOW = CrashHistory.REPEAT_WINDOW.toMillis();
 
   @Test
   void onlyARepeatOfTheSamePartWithinTheWindowQuarantinesIt() {
-    CrashHistory once = CrashHistory.EMPTY.after(REPLICA, BUG, 0);
-    assertThat(once.after(DISK, BUG, 1).quarantined()).isEmpty();
-    assertThat(once.after(REPLICA, BUG, WINDOW + 1).quarantined()).isEmpty();
-    CrashHistory twice = once.after(REPLICA, BUG, WINDOW);
-    assertThat(twice.after(DISK, BUG, 100 * WINDOW).isQuarantined(REPLICA)).isTrue();
+    CrashHistory once = CrashHistory.EMPTY.after(REPLICA, bug, 0);
+    assertThat(once.after(DISK, bug, 1).quarantined()).isEmpty();
+    assertThat(once.after(REPLICA, bug, WINDOW + 1).quarantined()).isEmpty();
+    CrashHistory twice = once.after(REPLICA, bug, WINDOW);
+    assertThat(twice.after(DISK, bug, 100 * WINDOW).isQuarantined(REPLICA)).isTrue();
     assertThat(twice.retried(WINDOW).quarantined()).isEmpty();
-    assertThat(twice.retried(WINDOW).after(REPLICA, BUG, WINDOW).isQuarantined(REPLICA)).isTrue();
+    assertThat(twice.retried(WINDOW).after(REPLICA, bug, WINDOW).isQuarantined(REPLICA)).isTrue();
   }
 
   @Test
