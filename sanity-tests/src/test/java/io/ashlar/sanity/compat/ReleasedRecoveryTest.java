@@ -8,11 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.sanity.internal.fixture.Scenario;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +48,7 @@ final class ReleasedRecoveryTest {
     cluster.cli(cluster.tree(), "cluster", "recover", "--yes", "--lost-node", "node2");
 
     assertListed(cluster, "volume", "id", "name", "sizeBytes", "parameters", "settings", "claim");
-    assertListed(cluster, "snapshot", "id", "name", "sizeBytes", "createdAt");
+    assertSnapshotsListed(cluster);
     assertListed(cluster, "backup", "id", "name", "volumeId", "createdAt", "state");
     // The catalog has the pending rollback, but cannot tell whether it has ended since.
     String pending = release.hasLevel4() ? Level4Workload.DEFERRED : "rolled-back";
@@ -83,6 +87,38 @@ final class ReleasedRecoveryTest {
         .as(kind)
         .isNotEmpty()
         .containsExactlyInAnyOrderElementsOf(rows(cluster.released(kind), fields));
+  }
+
+  private static void assertSnapshotsListed(FixtureCluster cluster) throws Exception {
+    String[] fields = {"id", "name", "sizeBytes", "createdAt"};
+    Set<String> expiring = heldOnlyByAMirror(cluster);
+    List<List<JsonNode>> released = rows(cluster.released("snapshot"), fields);
+    assertThat(rows(cluster.fetch("/snapshots"), fields))
+        .isNotEmpty()
+        .doesNotHaveDuplicates()
+        .isSubsetOf(released)
+        .containsAll(
+            released.stream().filter(it -> !expiring.contains(it.getFirst().asText())).toList());
+  }
+
+  /** Mirrors are not recovered, so the snapshots of their members' older backups are deleted. */
+  private static Set<String> heldOnlyByAMirror(FixtureCluster cluster) throws IOException {
+    Set<String> held = new HashSet<>();
+    if (!Files.exists(cluster.listingFile("mirror"))) {
+      return held;
+    }
+    for (String member : cluster.released("mirror").findValuesAsText("volumeId")) {
+      cluster
+          .released("snapshot")
+          .path("items")
+          .valueStream()
+          .filter(it -> it.path("volume").asText().equals(member))
+          .filter(it -> it.path("name").asText().startsWith("ashlar-backup-"))
+          .sorted(Comparator.comparing((JsonNode it) -> it.path("created").asText()).reversed())
+          .skip(1)
+          .forEach(it -> held.add(it.path("id").asText()));
+    }
+    return held;
   }
 
   private static List<List<JsonNode>> rows(JsonNode listing, String... fields) {
