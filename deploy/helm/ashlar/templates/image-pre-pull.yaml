@@ -1,6 +1,6 @@
 {{- /*
 The kubelet pulls a new pod's image only after the old pod has stopped, and the node's volumes would stall meanwhile. These
-hooks pull it first. Helm does not wait for a DaemonSet hook, so a Job does; Argo CD and kubectl need no Job.
+hooks pull it first. A Job waits for the pods, and skips nodes that are down.
 */}}
 {{- $wanted := toString (dig "enabled" "auto" (.Values.imagePrePull | default dict)) }}
 {{- if and .Release.IsUpgrade (eq $wanted "auto") }}
@@ -9,6 +9,14 @@ hooks pull it first. Helm does not wait for a DaemonSet hook, so a Job does; Arg
 {{- end }}
 {{- end }}
 {{- if eq $wanted "true" }}
+{{- /* The hooks have their own account, because Argo CD also runs them before the first installation. */}}
+{{- $rules := dict
+  "Role" (list
+    (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "list"))
+    (dict "apiGroups" (list "security.openshift.io") "resources" (list "securitycontextconstraints") "resourceNames" (list "nonroot-v2") "verbs" (list "use")))
+  "ClusterRole" (list (dict "apiGroups" (list "") "resources" (list "nodes") "verbs" (list "get"))) }}
+{{- include "ashlar.hookAccount" (dict "root" . "name" "ashlar-image-pre-pull" "hook" "pre-upgrade" "rules" $rules) }}
+---
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -22,13 +30,12 @@ metadata:
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: image-pre-pull}
+  # Argo CD then does not wait for every pod, so a dead node blocks no sync.
+  updateStrategy: {type: OnDelete}
   template:
     metadata: {{- include "ashlar.podMetadata" (dict "root" . "component" "image-pre-pull") | nindent 6 }}
     spec:
-      {{- if .Release.IsUpgrade }}
-      {{- /* For OpenShift's security context constraints. Argo CD also runs the hook before this account exists. */}}
-      serviceAccountName: ashlar-controller
-      {{- end }}
+      serviceAccountName: ashlar-image-pre-pull
       automountServiceAccountToken: false
       {{- include "ashlar.pullSecrets" . | nindent 6 }}
       terminationGracePeriodSeconds: 0
@@ -39,7 +46,6 @@ spec:
           {{- include "ashlar.image" . | nindent 10 }}
           command: [sleep, infinity]
           {{- include "ashlar.unprivileged" . | nindent 10 }}
-{{- if .Release.IsUpgrade }}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -59,7 +65,7 @@ spec:
   template:
     metadata: {{- include "ashlar.podMetadata" (dict "root" . "component" "image-pre-pull-wait") | nindent 6 }}
     spec:
-      serviceAccountName: ashlar-controller
+      serviceAccountName: ashlar-image-pre-pull
       {{- include "ashlar.pullSecrets" . | nindent 6 }}
       restartPolicy: Never
       securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
@@ -86,5 +92,4 @@ spec:
           {{- include "ashlar.unprivileged" . | nindent 10 }}
           resources:
             requests: {cpu: 100m, memory: 128Mi}
-{{- end }}
 {{- end }}
