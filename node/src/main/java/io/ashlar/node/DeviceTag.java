@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -39,6 +40,8 @@ final class DeviceTag implements HeartbeatListener {
   private final Path stateDir;
   private final IntSupplier featureLevel;
   private final CountDownLatch replied = new CountDownLatch(1);
+  private final boolean isNewNode;
+  private volatile int initialLevel;
   private String chosen;
 
   DeviceTag(String configured, NodeId node, Path stateDir, IntSupplier featureLevel) {
@@ -46,6 +49,7 @@ final class DeviceTag implements HeartbeatListener {
     this.node = node;
     this.stateDir = stateDir;
     this.featureLevel = featureLevel;
+    this.isNewNode = featureLevel.getAsInt() == FeatureLevel.FIRST;
   }
 
   /** Makes a tag of any node name. A text that is no name is left for the caller to refuse. */
@@ -78,16 +82,30 @@ final class DeviceTag implements HeartbeatListener {
       if (hasDevices()) {
         return DEFAULT;
       }
-      // A new node learns the level from its first heartbeat.
-      if (featureLevel.getAsInt() == FeatureLevel.FIRST) {
-        var _ = replied.await(FIRST_REPLY_SECONDS, TimeUnit.SECONDS);
-      }
-      if (!Feature.NODE_DEVICE_TAG.enabledAt(featureLevel.getAsInt())) {
+      int level = lowestLevelAhead();
+      if (!Feature.NODE_DEVICE_TAG.enabledAt(level)) {
         return DEFAULT;
       }
-      SmallFile.replace(marker, new byte[0]);
+      String random =
+          Feature.RANDOM_DEVICE_TAG.enabledAt(level)
+              ? DEFAULT + "-" + hash(UUID.randomUUID().toString())
+              : "";
+      SmallFile.replace(marker, random.getBytes(StandardCharsets.US_ASCII));
     }
-    return DEFAULT + "-" + hash(node.value());
+    String stored = Files.readString(marker, StandardCharsets.ISO_8859_1);
+    return stored.matches(DEFAULT + "-\\p{XDigit}{8}")
+        ? stored
+        : DEFAULT + "-" + hash(node.value());
+  }
+
+  /** Every release that can follow this one supports that level. */
+  private int lowestLevelAhead() throws InterruptedException {
+    if (!isNewNode) {
+      return featureLevel.getAsInt();
+    }
+    // A new node learns both levels from its first heartbeat.
+    var _ = replied.await(FIRST_REPLY_SECONDS, TimeUnit.SECONDS);
+    return Math.max(featureLevel.getAsInt(), initialLevel);
   }
 
   private boolean hasDevices() throws IOException {
@@ -106,6 +124,11 @@ final class DeviceTag implements HeartbeatListener {
   /** Must follow the listener that raises the feature level. */
   @Override
   public Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
-    return _ -> replied.countDown();
+    return reply -> {
+      if (reply.getInitialFeatureLevel() > 0) {
+        initialLevel = reply.getInitialFeatureLevel();
+      }
+      replied.countDown();
+    };
   }
 }

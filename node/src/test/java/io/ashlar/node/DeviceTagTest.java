@@ -40,6 +40,27 @@ final class DeviceTagTest {
   }
 
   @Test
+  void aNewClustersNodesAreUniqueBeforeTheLevelHasRisen() throws Exception {
+    String first = firstStart("east", 7);
+    assertThat(first).matches("ashlar-\\p{XDigit}{8}").isNotEqualTo(firstStart("west", 7));
+    assertThat(new DeviceTag("ashlar", new NodeId("n1"), folder.resolve("east"), () -> 7).get())
+        .isEqualTo(first);
+    assertThat(firstStart("held", 6))
+        .as("as 0.6.0 computes it")
+        .isEqualTo(start("ashlar", "n1", 6));
+    assertThat(firstStart("upgraded", 0)).isEqualTo("ashlar");
+  }
+
+  /** Of the node n1, in a cluster at level 1. */
+  private String firstStart(String cluster, int initialLevel) throws Exception {
+    Path state = Files.createDirectories(folder.resolve(cluster));
+    DeviceTag tag = new DeviceTag("ashlar", new NodeId("n1"), state, () -> 1);
+    tag.sending(HeartbeatRequest.newBuilder())
+        .accept(HeartbeatReply.newBuilder().setInitialFeatureLevel(initialLevel).build());
+    return tag.get();
+  }
+
+  @Test
   void aNewNodeUsesTheLevelOfItsFirstHeartbeat() throws Exception {
     DeviceTag tag =
         new DeviceTag("ashlar", new NodeId("n1"), folder, new ArrayDeque<>(List.of(1, 6))::remove);

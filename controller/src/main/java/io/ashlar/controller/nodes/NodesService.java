@@ -227,7 +227,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
             .setRegister(!known || !isAdmitted(caller, request.getInstance()))
             .setStoreUnavailable(!storeResponds.getAsBoolean())
             .addAllControllers(controllers.get());
-    features.ifPresent(gate -> reply.setFeatureLevel(gate.level()));
+    features.ifPresent(
+        gate ->
+            reply.setFeatureLevel(gate.level()).setInitialFeatureLevel(gate.pendingInitialLevel()));
     if (known) {
       participant.accept(request, reply);
       if (features.filter(gate -> !Feature.DECLARED_DISKS.enabledAt(gate.level())).isEmpty()) {

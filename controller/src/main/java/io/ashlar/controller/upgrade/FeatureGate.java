@@ -10,6 +10,7 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Internal;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +27,8 @@ public final class FeatureGate {
   private final Records<FeatureRecord> records;
   private final AtomicInteger level = new AtomicInteger(FeatureLevel.FIRST);
   private final Map<NodeId, Support> nodes = new ConcurrentHashMap<>();
+
+  private volatile int initialLevel;
 
   private record Support(long instance, int level) {}
 
@@ -47,6 +50,17 @@ public final class FeatureGate {
   /** As last read; it only rises. */
   public int level() {
     return level.get();
+  }
+
+  /** The level that a new cluster is still rising to, or 0. */
+  @Internal
+  public int pendingInitialLevel() {
+    return initialLevel > level() ? initialLevel : 0;
+  }
+
+  /** The cluster has no node yet, and so no release to roll back to. */
+  void startsAt(int initial) {
+    initialLevel = initial;
   }
 
   /** Asks the store before it says no: another controller may just have raised the level. */

@@ -57,13 +57,16 @@ public final class FeatureNegotiation {
       int maxLevel,
       Duration soakTime,
       Clock clock) {
-    this.soak =
-        new Soak(soakTime.isZero() || nodes.list().isEmpty() ? Duration.ZERO : soakTime, clock);
+    boolean isNew = (soakTime.isZero() ? nodes.cached().all() : nodes.list()).isEmpty();
+    this.soak = new Soak(isNew ? Duration.ZERO : soakTime, clock);
     this.gate = gate;
     this.nodes = nodes;
     this.controllers = controllers;
     this.self = self;
     this.limit = Math.min(maxLevel, FeatureLevel.SUPPORTED);
+    if (isNew) {
+      gate.startsAt(limit);
+    }
   }
 
   /** Why the level is below what this release supports. */

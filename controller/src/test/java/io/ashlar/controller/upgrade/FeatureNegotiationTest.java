@@ -148,6 +148,18 @@ final class FeatureNegotiationTest {
   }
 
   @Test
+  void onlyANewClusterAnnouncesTheLevelThatItIsRisingTo() {
+    FeatureNegotiation first = soakingController("a");
+    register("n1", 3);
+    assertThat(gate.pendingInitialLevel()).isEqualTo(3);
+    assertThat(levelAfter(3, first)).isEqualTo(3);
+    assertThat(gate.pendingInitialLevel()).isZero();
+
+    var _ = controller("upgraded", 7);
+    assertThat(gate.pendingInitialLevel()).isZero();
+  }
+
+  @Test
   void theSoakBeginsWithTheLastController() {
     register("n1", 3);
     controllers.create("b", new ControllerRecord("b", "b:1", 1)); // too old to vote

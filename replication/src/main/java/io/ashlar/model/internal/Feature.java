@@ -136,6 +136,9 @@ public enum Feature {
   PLATFORM_NOTICES(6),
   /** The default tag of a node's loop devices is derived from its name. */
   NODE_DEVICE_TAG(6),
+
+  /** A node that chooses its default tag stores a random one, which differs between clusters. */
+  RANDOM_DEVICE_TAG(7),
   /** Heartbeat replies carry the disks that a Node's annotation declares. */
   DECLARED_DISKS(5),
   /** Records and heartbeats carry the flushed version, and the ceilings of evicted replicas. */

@@ -17,10 +17,8 @@ final class Installation {
 
   private final Kube kube;
 
-  /**
-   * Nodes of a test cluster share a kernel and its loop devices, with those of other clusters too.
-   */
-  private final String tag = line("%04x-", ThreadLocalRandom.current().nextInt(0x10000));
+  /** For earlier releases, whose nodes would take each other's loop devices for their own. */
+  private final String oldTag = line("%04x-", ThreadLocalRandom.current().nextInt(0x10000));
 
   private double readySeconds;
 
@@ -35,15 +33,16 @@ final class Installation {
   /** The chart of a source tree, with values as for helm's {@code --set}. */
   void install(Path tree, String... values) throws IOException, InterruptedException {
     long start = System.nanoTime();
+    String tag = tree.equals(kube.top()) ? "" : ",node.tag=" + oldTag + "$(NODE_NAME)";
     kube.helm(
         "install",
         "ashlar",
         tree.resolve("deploy/helm/ashlar").toString(),
         "--set",
-        "node.tag=" + tag + "$(NODE_NAME)" + frontEnd(tree),
-        "--set",
-        Stream.concat(Stream.of("pool.fileSize=6G"), Stream.of(values))
-            .collect(Collectors.joining(",")));
+        "pool.fileSize=6G"
+            + tag
+            + frontEnd(tree)
+            + Stream.of(values).map(each -> "," + each).collect(Collectors.joining()));
     awaitReady();
     readySeconds = (System.nanoTime() - start) / 1e9;
     say(line("  ready %.1f s after helm install", readySeconds));
@@ -152,8 +151,10 @@ final class Installation {
       if (!Files.exists(kube.onNode(node, "/var/lib/ashlar/disk"))) {
         throw new IOException(node + ": the data is gone");
       }
+      Path tag = kube.onNode(node, "/var/lib/ashlar/node/unique-tag");
+      requireNone(
+          node + ": loop devices", loops(Files.exists(tag) ? Files.readString(tag) : oldTag));
     }
-    requireNone("loop devices", loops());
     String finalizers =
         kube.kubectl(
             "get", "ashlarvolumes,ashlarnodes", "-o", "jsonpath={.items[*].metadata.finalizers}");
@@ -161,7 +162,7 @@ final class Installation {
     say("  nothing left but the data");
   }
 
-  private Stream<String> loops() throws IOException {
+  private Stream<String> loops(String tag) throws IOException {
     try (Stream<Path> blocks = Files.list(Path.of("/sys/block"))) {
       return blocks
           .map(block -> block.resolve("loop/backing_file"))

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,10 +20,6 @@ final class GitOpsTest extends KubernetesScenario {
   private static final Duration SLOW_START = Duration.ofSeconds(45);
 
   @TempDir Path folder;
-
-  /** The nodes share their loop devices with those of other clusters. */
-  private final String tag =
-      "%04x-$(NODE_NAME)".formatted(ThreadLocalRandom.current().nextInt(0x10000));
 
   @Test
   void repeatedSyncsKeepTheAuthorityAndTheKey() throws Exception {
@@ -127,14 +122,11 @@ final class GitOpsTest extends KubernetesScenario {
         patches:
           - target: {kind: DaemonSet, name: ashlar-node}
             patch: |
-              - {op: replace, path: /spec/template/spec/containers/0/args/%d, value: "--tag=%s"}
               - {op: replace, path: /spec/template/spec/containers/0/args/%d, value: "--disk-size=6G"}
               - {op: add, path: /spec/template/spec/containers/0/args/-, value: "--front-end=fuse"}
         """
             .formatted(
                 folder.relativize(kube.top().resolve("deploy/examples/kustomize")),
-                nodeArgument("--tag="),
-                tag,
                 nodeArgument("--disk-size=")));
     return folder.toString();
   }
@@ -157,7 +149,7 @@ final class GitOpsTest extends KubernetesScenario {
             "ashlar",
             kube.top() + "/deploy/helm/ashlar",
             "--namespace=ashlar",
-            "--set=pool.fileSize=6G,podLabels.sync=second,node.frontEnd=fuse,node.tag=" + tag,
+            "--set=pool.fileSize=6G,podLabels.sync=second,node.frontEnd=fuse",
             "--set-string=storageClass.parameters.ashlar\\.io/encryption=true");
     return Files.writeString(folder.resolve("rendered.yaml"), yaml).toString();
   }

@@ -42,7 +42,6 @@ abstract class RealNodeScenario extends KubernetesScenario {
                 "pool.fileSize=2G",
                 "controller.nodeSelector.cpu=native",
                 "node.nodeSelector.storage=ashlar",
-                "node.tag=%x-$(NODE_NAME)".formatted(ProcessHandle.current().pid()),
                 "node.busyPolling=false"));
     Map<String, String> variables = new TreeMap<>(GuestWorker.JVM_SETTINGS);
     variables.put("ASHLAR_RECORD_AFTER", "20s");

@@ -69,7 +69,7 @@ final class ReleaseInstallTest extends KubernetesScenario {
                 output.lines().toList().getLast(),
                 "--plain-http",
                 "--wait",
-                "--set=node.tag=release-$(NODE_NAME),node.frontEnd=fuse,pool.fileSize=4G"));
+                "--set=node.frontEnd=fuse,pool.fileSize=4G"));
 
     assertThat(kube.field("daemonset/ashlar-node", ".spec.template.spec.containers[0].image"))
         .startsWith(REGISTRY + "/ashlar:")
