@@ -1,9 +1,13 @@
 package io.ashlar.node.backup;
 
 import com.azure.core.http.HttpClient;
+import com.azure.core.http.HttpHeaderName;
+import com.azure.core.http.HttpRequest;
+import com.azure.core.http.HttpResponse;
 import com.azure.core.http.jdk.httpclient.JdkHttpClientBuilder;
 import com.azure.core.util.ConfigurationBuilder;
 import com.azure.core.util.ConfigurationSource;
+import com.azure.core.util.Context;
 import com.azure.core.util.SharedExecutorService;
 import com.azure.storage.blob.BlobServiceClientBuilder;
 import com.azure.storage.blob.BlobServiceVersion;
@@ -16,17 +20,14 @@ import com.google.common.io.BaseEncoding;
 import io.ashlar.backup.BackupException;
 import io.ashlar.backup.internal.SasToken;
 import io.ashlar.control.v1.TargetAccess;
-import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.URI;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
+import reactor.core.publisher.Mono;
 
 /**
  * Configures Microsoft's SDK for a target. It uses only the target's credentials, and no credential
@@ -50,7 +51,7 @@ final class AzureClients {
           null);
 
   /** Shared, because each has threads and the SDK cannot close it. */
-  private static final Cache<List<String>, HttpClient> HTTP =
+  private static final Cache<Route, HttpClient> HTTP =
       CacheBuilder.newBuilder().maximumSize(16).build();
 
   private static final int THREADS = 16;
@@ -82,11 +83,15 @@ final class AzureClients {
             // Before a retry the SDK subscribes twice to the body, which the JDK's client refuses.
             .addPolicy(
                 (_, next) -> next.process().map(it -> it.getStatusCode() >= 400 ? it.buffer() : it))
-            .httpClient(shared(target));
+            .httpClient(
+                shared(
+                    target.getEndpoint(),
+                    Authorities.ofStore(target.getCa(), environment),
+                    environment));
     if (target.getWorkloadIdentity()) {
+      Authorities authorities = Authorities.ofIdentityProvider(target.getCa(), environment);
       return builder.credential(
-          new AzureWorkloadIdentity(
-              environment, url -> shared(TargetAccess.newBuilder().setEndpoint(url).build())));
+          new AzureWorkloadIdentity(environment, url -> shared(url, authorities, environment)));
     }
     if (target.getAzureKey().isEmpty()) {
       SasToken token = new SasToken(target.getAzureSasToken());
@@ -105,40 +110,61 @@ final class AzureClients {
         new StorageSharedKeyCredential(target.getAzureAccount(), target.getAzureKey()));
   }
 
-  private static HttpClient shared(TargetAccess target) {
-    return HTTP.asMap()
-        .computeIfAbsent(List.of(target.getEndpoint(), target.getCa()), _ -> http(target));
+  private record Route(String endpoint, Authorities authorities, Optional<HttpProxy> proxy) {}
+
+  private static HttpClient shared(
+      String endpoint, Authorities authorities, Map<String, String> environment) {
+    Route route = new Route(endpoint, authorities, HttpProxy.of(URI.create(endpoint), environment));
+    return HTTP.asMap().computeIfAbsent(route, AzureClients::http);
   }
 
-  private static HttpClient http(TargetAccess target) {
+  private static HttpClient http(Route route) {
     var jdk =
         java.net.http.HttpClient.newBuilder().version(java.net.http.HttpClient.Version.HTTP_1_1);
-    if (!target.getCa().isEmpty()) {
-      jdk.sslContext(trusting(target.getCa()));
-    }
-    var proxy = S3Proxy.of(target.getEndpoint(), System.getenv());
-    String host =
-        String.valueOf(URI.create(target.getEndpoint()).getHost()).toLowerCase(Locale.ROOT);
-    if (proxy.host() != null && proxy.nonProxyHosts().stream().noneMatch(host::matches)) {
-      jdk.proxy(ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), proxy.port())));
-    }
+    jdk.sslContext(route.authorities().context());
+    route.proxy().ifPresent(proxy -> jdk.proxy(ProxySelector.of(proxy.address())));
     // Without the SDK's own lookup of the proxy, so that every target follows the same rules.
     ConfigurationSource none = _ -> Map.of();
-    return new JdkHttpClientBuilder(jdk)
-        .configuration(new ConfigurationBuilder(none, none, none).build())
-        .connectionTimeout(CONNECT_TIMEOUT)
-        .readTimeout(READ_TIMEOUT)
-        .responseTimeout(RESPONSE_TIMEOUT)
-        .build();
+    HttpClient client =
+        new JdkHttpClientBuilder(jdk)
+            .configuration(new ConfigurationBuilder(none, none, none).build())
+            .connectionTimeout(CONNECT_TIMEOUT)
+            .readTimeout(READ_TIMEOUT)
+            .responseTimeout(RESPONSE_TIMEOUT)
+            .build();
+    return route.proxy().isPresent() ? new Proxied(client, route.proxy().get()) : client;
   }
 
-  private static SSLContext trusting(String pem) {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, S3Clients.trust(pem), null);
-      return context;
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("every JDK has TLS", impossible);
+  /**
+   * The JDK gives the login's header only to the proxy. Its authenticator would also take a 401.
+   */
+  private record Proxied(HttpClient client, HttpProxy proxy) implements HttpClient {
+    @Override
+    public Mono<HttpResponse> send(HttpRequest request) {
+      return send(request, Context.NONE);
+    }
+
+    @Override
+    public Mono<HttpResponse> send(HttpRequest request, Context context) {
+      return client.send(withLogin(request), context).map(Proxied::admitted);
+    }
+
+    private HttpRequest withLogin(HttpRequest request) {
+      proxy
+          .authorization()
+          .ifPresent(it -> request.setHeader(HttpHeaderName.PROXY_AUTHORIZATION, it));
+      return request;
+    }
+
+    /** The JDK's response for a refused tunnel has no body, on which the SDK would fail. */
+    private static HttpResponse admitted(HttpResponse response) {
+      if (response.getStatusCode() == HttpFailures.PROXY_LOGIN_REQUIRED
+          && response.getRequest().getUrl().getProtocol().equals("https")) {
+        throw BackupException.permanent(
+            "cannot reach %s; %s",
+            response.getRequest().getUrl().getHost(), HttpFailures.PROXY_LOGIN_ADVICE);
+      }
+      return response;
     }
   }
 }

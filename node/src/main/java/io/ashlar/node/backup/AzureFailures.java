@@ -22,6 +22,9 @@ record AzureFailures(TargetAccess target) {
     if (HttpFailures.isTransient(status) || code.equals("Md5Mismatch")) {
       return BackupException.retryable("%s; if this lasts, check the storage account", text);
     }
+    if (status == HttpFailures.PROXY_LOGIN_REQUIRED) {
+      return BackupException.permanent("%s; %s", text, HttpFailures.PROXY_LOGIN_ADVICE);
+    }
     boolean denied = status == 401 || status == 403;
     return BackupException.permanent(
         "%s; %s",

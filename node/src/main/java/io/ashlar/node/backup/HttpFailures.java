@@ -17,6 +17,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /** What the failures of S3 and Azure requests have in common. */
@@ -25,6 +27,14 @@ final class HttpFailures {
   private static final int SERVER_CHARS_MAX = 250;
 
   static final int NOT_IMPLEMENTED = 501;
+  static final int PROXY_LOGIN_REQUIRED = 407;
+  static final String PROXY_LOGIN_ADVICE =
+      "the proxy wants a Basic login: correct the one in the node daemon's HTTPS_PROXY or"
+          + " HTTP_PROXY, or exempt the host in NO_PROXY";
+
+  /** The JDK's two clients report a proxy's answer to CONNECT only in these words. */
+  private static final Pattern REFUSED_TUNNEL =
+      Pattern.compile("(?:Proxy returns \"HTTP/\\S+|Tunnel failed, got:) (\\d{3})");
 
   private HttpFailures() {}
 
@@ -34,6 +44,18 @@ final class HttpFailures {
 
   /** A request that got no response. The innermost known cause gives the advice. */
   static BackupException unanswered(String what, Throwable failure) {
+    for (Throwable cause : Throwables.getCausalChain(failure)) {
+      Matcher tunnel = REFUSED_TUNNEL.matcher(String.valueOf(cause.getMessage()));
+      if (tunnel.find()) {
+        int status = Integer.parseInt(tunnel.group(1));
+        String text = "%s: the proxy refused the connection (HTTP %d)".formatted(what, status);
+        return status == PROXY_LOGIN_REQUIRED
+            ? BackupException.permanent("%s; %s", text, PROXY_LOGIN_ADVICE)
+            : BackupException.retryable(
+                "%s; check that it allows and reaches the host, or exempt the host in NO_PROXY",
+                text);
+      }
+    }
     return BackupException.retryable(
         "%s: %s%s",
         what,
@@ -58,7 +80,8 @@ final class HttpFailures {
       case CertificateExpiredException _, CertificateNotYetValidException _ ->
           "the server's certificate is not valid now: renew it, or correct the node's clock";
       case CertPathBuilderException _, CertPathValidatorException _ ->
-          "the server's certificate is not trusted: give its authority with --endpoint-ca";
+          "the server's certificate is not trusted: give its authority with --endpoint-ca, or that"
+              + " of a proxy in the chart value proxy.ca";
       case CertificateException _ -> "use a host name that is in the server's certificate";
       case SSLException _ -> "check that the endpoint's port serves TLS";
       default -> "";

@@ -2,17 +2,11 @@ package io.ashlar.node.backup;
 
 import io.ashlar.backup.BackupException;
 import io.ashlar.control.v1.TargetAccess;
-import io.ashlar.tls.Pem;
-import java.io.IOException;
 import java.net.URI;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
+import java.util.Map;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -25,6 +19,7 @@ import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.retry.RetryMode;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
@@ -39,24 +34,20 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
  * instance metadata are consulted.
  */
 final class S3Clients implements AutoCloseable {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
-
   /** Ends an upload that the server has stopped reading. */
-  private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
+  static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
 
   private final Deque<SdkAutoCloseable> open = new ArrayDeque<>();
+  private final Map<String, String> environment;
+  private final Duration requestTimeout;
   private final S3Client s3;
 
-  S3Clients(TargetAccess target) {
-    UrlConnectionHttpClient.Builder http = http(target.getEndpoint());
-    if (!target.getCa().isEmpty()) {
-      TrustManager[] trusted = trust(target.getCa());
-      http.tlsTrustManagersProvider(() -> trusted);
-    }
+  S3Clients(TargetAccess target, Map<String, String> environment, Duration requestTimeout) {
+    this.environment = environment;
+    this.requestTimeout = requestTimeout;
     S3ClientBuilder builder =
         configured(S3Client.builder(), target)
-            .httpClientBuilder(http)
+            .httpClient(http(Authorities.ofStore(target.getCa(), environment)))
             .credentialsProvider(
                 target.getWorkloadIdentity() ? workloadIdentity(target) : fixed(target))
             // Many compatible servers reject trailing checksums and chunked signatures.
@@ -81,14 +72,11 @@ final class S3Clients implements AutoCloseable {
     return part;
   }
 
-  private static UrlConnectionHttpClient.Builder http(String endpoint) {
-    return UrlConnectionHttpClient.builder()
-        .proxyConfiguration(S3Proxy.of(endpoint, System.getenv()))
-        .connectionTimeout(CONNECT_TIMEOUT)
-        .socketTimeout(READ_TIMEOUT);
+  private SdkHttpClient http(Authorities authorities) {
+    return opened(UrlConnectionHttpClient.create(new S3Connections(authorities, environment)));
   }
 
-  private static <B extends AwsClientBuilder<B, ?>> B configured(B builder, TargetAccess target) {
+  private <B extends AwsClientBuilder<B, ?>> B configured(B builder, TargetAccess target) {
     return builder
         .region(Region.of(target.getRegion()))
         .defaultsMode(DefaultsMode.STANDARD)
@@ -96,7 +84,7 @@ final class S3Clients implements AutoCloseable {
             it ->
                 it.defaultProfileFile(ProfileFile.aggregator().build())
                     .retryStrategy(RetryMode.STANDARD)
-                    .apiCallAttemptTimeout(REQUEST_TIMEOUT));
+                    .apiCallAttemptTimeout(requestTimeout));
   }
 
   private static AwsCredentialsProvider fixed(TargetAccess target) {
@@ -112,7 +100,7 @@ final class S3Clients implements AutoCloseable {
       StsClient sts =
           opened(
               configured(StsClient.builder(), target)
-                  .httpClientBuilder(http(""))
+                  .httpClient(http(Authorities.ofIdentityProvider(target.getCa(), environment)))
                   .credentialsProvider(AnonymousCredentialsProvider.create())
                   .build());
       return opened(StsWebIdentityTokenFileCredentialsProvider.builder().stsClient(sts).build());
@@ -124,23 +112,6 @@ final class S3Clients implements AutoCloseable {
         "the node daemon has no workload identity (neither AWS_WEB_IDENTITY_TOKEN_FILE nor"
             + " AWS_CONTAINER_CREDENTIALS_FULL_URI is set): give its service account a role, and"
             + " restart it");
-  }
-
-  static TrustManager[] trust(String pem) {
-    try {
-      KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-      authorities.load(null, null);
-      for (X509Certificate certificate : Pem.certificates(pem)) {
-        authorities.setCertificateEntry("ca-" + authorities.size(), certificate);
-      }
-      TrustManagerFactory factory =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      factory.init(authorities);
-      return factory.getTrustManagers();
-    } catch (GeneralSecurityException | IOException invalid) {
-      throw BackupException.permanent(
-          "the target's CA is not a PEM certificate: %s", invalid.getMessage());
-    }
   }
 
   @Override

@@ -16,8 +16,9 @@ final class S3Failures {
   /** R2 reports its bucket lock as a conflict, but it does not pass as others do. */
   private static final String LOCKED = "ObjectLockedByBucketPolicy";
 
-  private static final Set<String> BROKEN_UPLOAD =
-      Set.of("BadDigest", "IncompleteBody", "RequestTimeout");
+  /** Broken uploads, and Wasabi's throttling. All have the status 400. */
+  private static final Set<String> TRANSIENT_CODES =
+      Set.of("BadDigest", "IncompleteBody", "RequestTimeout", "RequestRateLimitExceeded");
 
   private S3Failures() {}
 
@@ -38,7 +39,7 @@ final class S3Failures {
                 message.isBlank() ? "" : ": \"" + oneLine(message) + "\"");
     if (HttpFailures.isTransient(status)
         || (status == CONFLICT && !code.equals(LOCKED))
-        || BROKEN_UPLOAD.contains(code)) {
+        || TRANSIENT_CODES.contains(code)) {
       return BackupException.retryable(
           "%s; %s",
           text,
@@ -77,6 +78,8 @@ final class S3Failures {
           case "SignatureDoesNotMatch" ->
               "check the target's credentials: AWS_SECRET_ACCESS_KEY is wrong, or a proxy changes"
                   + " the request";
+          // A missing object is no failure, so a listing has been taken for an object's name.
+          case "NoSuchKey" -> "remove the bucket's name from the end of the target's endpoint";
           case "NoSuchBucket" -> "create the bucket, or correct its name in the target's URL";
           case "PermanentRedirect",
               "AuthorizationHeaderMalformed",
@@ -100,12 +103,15 @@ final class S3Failures {
     if (text.contains("WebIdentity") || text.contains("InvalidIdentityToken")) {
       return "let the role's trust policy accept the service account ashlar-node";
     }
+    if (text.contains("cap exceeded")) {
+      return "raise the account's cap on storage, downloads or transactions";
+    }
     return switch (status) {
       case HttpFailures.NOT_IMPLEMENTED ->
           "the server lacks this feature: remove asOf or serverSideEncryption from the target, or"
               + " use another server";
       case 401, 403 -> "check the target's credentials and their permission " + permission;
-      case 407 -> "the proxy wants a login: exempt the endpoint in the node's NO_PROXY";
+      case HttpFailures.PROXY_LOGIN_REQUIRED -> HttpFailures.PROXY_LOGIN_ADVICE;
       case 413 -> "let the server and its proxy accept uploads of 17 MiB";
       default -> "check the target's bucket, region and endpoint";
     };

@@ -16,8 +16,10 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -41,11 +43,11 @@ final class S3Store implements ObjectStore {
   private final String bucket;
   private final String root;
 
-  private S3Store(TargetAccess target) {
+  S3Store(TargetAccess target, Map<String, String> environment, Duration requestTimeout) {
     URI url = URI.create(target.getUrl());
     bucket = url.getAuthority();
     root = (url.getPath() + "/").replaceAll("/+", "/").substring(1);
-    clients = new S3Clients(target);
+    clients = new S3Clients(target, environment, requestTimeout);
     this.target = target;
     history =
         Optional.of(target.getAsOfMillis())
@@ -55,7 +57,7 @@ final class S3Store implements ObjectStore {
 
   /** The SDK is first loaded here. */
   static ObjectStore open(TargetAccess target) {
-    return new S3Store(target);
+    return new S3Store(target, System.getenv(), S3Clients.REQUEST_TIMEOUT);
   }
 
   @Override

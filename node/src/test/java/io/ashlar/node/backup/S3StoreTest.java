@@ -99,6 +99,7 @@ final class S3StoreTest {
     "403, InvalidObjectState, PERMANENT, lifecycle rule",
     "400, XMinioAdminBucketQuotaExceeded, PERMANENT, delete backups",
     "400, BadDigest, TRANSIENT, HTTP 400",
+    "400, RequestRateLimitExceeded, TRANSIENT, HTTP 400",
     "400, ExpiredToken, PERMANENT, have expired",
     "403, SignatureDoesNotMatch, PERMANENT, AWS_SECRET_ACCESS_KEY",
     "404, NoSuchBucket, PERMANENT, create the bucket",
@@ -123,6 +124,26 @@ final class S3StoreTest {
           .isThrownBy(request::run)
           .withMessageContainingAll("s3://bucket/prefix/key", code, "100% of the reason", advice)
           .matches(failed -> failed.kind() == kind);
+    }
+  }
+
+  @Test
+  void compatibleStoresGetTheirOwnAdvice() {
+    refuse(404, "NoSuchKey", "The specified key does not exist.");
+    assertThatThrownBy(() -> store.list("", _ -> {}))
+        .hasMessageContaining("remove the bucket's name");
+    refuse(403, "AccessDenied", "Cannot upload files, storage cap exceeded.");
+    assertThatThrownBy(() -> store.delete("key")).hasMessageContaining("raise the account's cap");
+  }
+
+  @Test
+  void anUnusableProxyIsNamed() {
+    try (ObjectStore proxied =
+        new S3Store(target, Map.of("HTTP_PROXY", "socks5://proxy"), Duration.ofMinutes(1))) {
+      assertThatExceptionOfType(BackupException.class)
+          .isThrownBy(() -> proxied.delete("key"))
+          .withMessageContaining("HTTP_PROXY")
+          .matches(failed -> failed.kind() == BackupException.Kind.PERMANENT);
     }
   }
 

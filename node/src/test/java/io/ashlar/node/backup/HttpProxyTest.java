@@ -1,5 +1,6 @@
 package io.ashlar.node.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,9 +9,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -21,16 +23,40 @@ import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
-final class S3ProxyTest {
+final class HttpProxyTest {
   @Test
   void theEndpointsSchemeSelectsTheVariable() {
     Map<String, String> both = Map.of("http_proxy", "plain:1", "HTTPS_PROXY", "http://secure:2/");
-    assertThat(S3Proxy.of("http://s3.example", both).host()).isEqualTo("plain");
-    assertThat(S3Proxy.of("https://s3.example", both).host()).isEqualTo("secure");
-    assertThat(S3Proxy.of("", both).port()).isEqualTo(2);
-    assertThatThrownBy(() -> S3Proxy.of("", Map.of("HTTPS_PROXY", "http://me:secret@proxy:1")))
+    assertThat(proxyOf("http://s3.example", both)).hasValue("plain:1");
+    assertThat(proxyOf("https://s3.example", both)).hasValue("secure:2");
+    assertThatThrownBy(
+            () -> proxyOf("https://s3.example", Map.of("HTTPS_PROXY", "https://me:secret@proxy:1")))
         .hasMessageContaining("HTTPS_PROXY")
         .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void anExemptEndpointIgnoresAnUnusableProxy() {
+    Map<String, String> environment = Map.of("HTTPS_PROXY", "socks5://proxy", "NO_PROXY", ".lan");
+    assertThat(proxyOf("https://minio.lan:9000", environment)).isEmpty();
+  }
+
+  @Test
+  void anyLoginSurvivesPercentEncoding() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 0; i < 1000; i++) {
+      String password =
+          random
+              .ints(random.nextInt(12), 32, 127)
+              .mapToObj(Character::toString)
+              .collect(Collectors.joining());
+      String url =
+          "http://corp%5Cme:" + URLEncoder.encode(password, UTF_8).replace("+", "%20") + "@proxy:1";
+      HttpProxy proxy =
+          HttpProxy.of(URI.create("https://s3.example"), Map.of("HTTPS_PROXY", url)).orElseThrow();
+      assertThat(List.of(proxy.user(), proxy.password(), proxy.toString()))
+          .containsExactly("corp\\me", password, "proxy:1");
+    }
   }
 
   @Test
@@ -40,13 +66,16 @@ final class S3ProxyTest {
       String domain = name(random);
       String host = name(random);
       String entry = List.of("", ".", "*.").get(random.nextInt(3)) + domain;
-      Set<String> patterns =
-          S3Proxy.of("", Map.of("HTTPS_PROXY", "proxy", "NO_PROXY", "10.0.0.0/8, [::1],," + entry))
-              .nonProxyHosts();
-      assertThat(patterns.stream().anyMatch(host::matches))
+      Map<String, String> environment =
+          Map.of("HTTPS_PROXY", "proxy", "NO_PROXY", "10.0.0.0/8, [::1],," + entry);
+      assertThat(proxyOf("https://" + host, environment).isEmpty())
           .as("%s for %s", entry, host)
           .isEqualTo(host.equals(domain) || host.endsWith("." + domain));
     }
+  }
+
+  private static Optional<String> proxyOf(String url, Map<String, String> environment) {
+    return HttpProxy.of(URI.create(url), environment).map(HttpProxy::toString);
   }
 
   private static String name(SplittableRandom random) {
@@ -60,12 +89,14 @@ final class S3ProxyTest {
   @Test
   void requestsUseTheProxyUnlessTheHostIsExempt() throws IOException {
     List<Boolean> proxied = new CopyOnWriteArrayList<>();
+    List<String> logins = new CopyOnWriteArrayList<>();
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
     server.createContext(
         "/",
         exchange -> {
           proxied.add(exchange.getRequestURI().isAbsolute());
+          logins.add(String.valueOf(exchange.getRequestHeaders().getFirst("Proxy-Authorization")));
           exchange.sendResponseHeaders(204, -1);
           exchange.close();
         });
@@ -74,9 +105,10 @@ final class S3ProxyTest {
     try {
       for (String exempt : List.of("example.com", "127.0.0.1")) {
         try (SdkHttpClient client =
-            UrlConnectionHttpClient.builder()
-                .proxyConfiguration(S3Proxy.of(url, Map.of("HTTP_PROXY", url, "NO_PROXY", exempt)))
-                .build()) {
+            UrlConnectionHttpClient.create(
+                new S3Connections(
+                    Authorities.ofStore("", Map.of()),
+                    Map.of("HTTP_PROXY", url.replace("//", "//me:pw@"), "NO_PROXY", exempt)))) {
           SdkHttpRequest request =
               SdkHttpRequest.builder()
                   .method(SdkHttpMethod.GET)
@@ -89,5 +121,6 @@ final class S3ProxyTest {
       server.stop(0);
     }
     assertThat(proxied).containsExactly(true, false);
+    assertThat(logins).containsExactly("Basic bWU6cHc=", "null");
   }
 }
