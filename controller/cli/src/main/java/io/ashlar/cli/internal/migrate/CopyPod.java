@@ -120,7 +120,7 @@ record CopyPod(ObjectApi api, ClaimId claim, String name) {
         .orElse("");
   }
 
-  private ObjectNode manifest(Spec spec) {
+  ObjectNode manifest(Spec spec) {
     ObjectNode pod = Kubernetes.template("copy-pod");
     pod.withObject("/metadata").put("name", name);
     ObjectNode container = ContainerImages.set(pod.withObject("/spec/containers/0"), spec.image());
@@ -139,6 +139,10 @@ record CopyPod(ObjectApi api, ClaimId claim, String name) {
     pod.withArray("/spec/tolerations").addAll(traits.tolerations());
     if (!traits.seLinuxOptions().isEmpty()) {
       pod.withObject("/spec/securityContext").set("seLinuxOptions", traits.seLinuxOptions());
+    }
+    if (!traits.seLinuxChangePolicy().isEmpty()) {
+      pod.withObject("/spec/securityContext")
+          .put("seLinuxChangePolicy", traits.seLinuxChangePolicy());
     }
     if (traits.sysAdmin()) {
       container.withObject("/securityContext").remove("allowPrivilegeEscalation");

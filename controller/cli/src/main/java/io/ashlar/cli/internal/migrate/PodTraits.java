@@ -1,9 +1,11 @@
 package io.ashlar.cli.internal.migrate;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.internal.claim.ObjectApi;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -12,11 +14,20 @@ import java.util.Optional;
  * @param node where the workload ran; empty if it did not
  * @param seLinuxOptions with another level, the mount would relabel the files and lock the workload
  *     out
+ * @param seLinuxChangePolicy the kubelet starts no pod beside one with another policy
  * @param sysAdmin whether the workload can use trusted.* attributes, which others cannot even list
  */
 record PodTraits(
-    String node, List<JsonNode> tolerations, ObjectNode seLinuxOptions, boolean sysAdmin) {
-  static final PodTraits NONE = new PodTraits("", List.of(), ObjectApi.object(), false);
+    String node,
+    List<JsonNode> tolerations,
+    ObjectNode seLinuxOptions,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String seLinuxChangePolicy,
+    boolean sysAdmin) {
+  static final PodTraits NONE = new PodTraits("", List.of(), ObjectApi.object(), "", false);
+
+  PodTraits {
+    seLinuxChangePolicy = Objects.requireNonNullElse(seLinuxChangePolicy, "");
+  }
 
   /** Empty unless one of the pods is scheduled. */
   static Optional<PodTraits> of(List<JsonNode> pods) {
@@ -35,6 +46,7 @@ record PodTraits(
         spec.findValue("seLinuxOptions") instanceof ObjectNode options
             ? options
             : ObjectApi.object(),
+        spec.at("/securityContext/seLinuxChangePolicy").asText(),
         contexts.stream()
             .anyMatch(
                 it ->
