@@ -3,12 +3,21 @@
 # BASE only builds, and is no part of the image. Its apt sources must have JDK 25.
 ARG BASE=docker.io/library/debian:trixie-slim
 FROM ${BASE} AS build
+# For a company's network: see docs/getting-started.md#behind-a-proxy. The builder itself passes the proxy variables.
+ARG EXTRA_CA
+ARG MAVEN_MIRROR
+ARG NPM_CONFIG_REGISTRY
+ARG ASHLAR_DEBIAN_MIRROR
+# Java imports only the first certificate of a file.
+RUN mkdir -p /usr/local/share/ca-certificates && cd /usr/local/share/ca-certificates && \
+    { [ -z "$EXTRA_CA" ] || printf '%s\n' "$EXTRA_CA" | csplit -sz -f extra- -b %d.crt - '/BEGIN CERTIFICATE/' '{*}'; }
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
     binutils ca-certificates debian-archive-keyring maven npm openjdk-25-jdk-headless python3
 WORKDIR /src
 COPY . .
 # Unpacking the archive gives every file its fixed time, by which the JVM validates its start-up cache.
-RUN deploy/image/build /ashlar.tar && deploy/dev/lib/unpack-image /ashlar.tar /rootfs
+RUN deploy/image/lib/maven-settings /root/.m2/settings.xml && \
+    deploy/image/build /ashlar.tar && deploy/dev/lib/unpack-image /ashlar.tar /rootfs
 
 FROM scratch
 COPY --from=build /rootfs/ /
