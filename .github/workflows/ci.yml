@@ -18,7 +18,7 @@ jobs:
         env:
           ASHLAR_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with: {name: logs, path: target/*-logs}
   unprivileged:
     runs-on: ubuntu-24.04
@@ -30,5 +30,5 @@ jobs:
       - run: .ci/as-root deploy/dev/prepare unit
       - run: deploy/dev/demo
       - run: deploy/dev/coverage
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with: {name: coverage, path: "**/target/site/jacoco"}

@@ -3,6 +3,7 @@ on:
   schedule:
     - cron: "47 3 * * *"
   workflow_dispatch:
+  workflow_call:
 permissions:
   contents: read
 jobs:
@@ -28,7 +29,7 @@ jobs:
       - if: failure()
         run: kind export logs target/kind-logs
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: kind-${{ matrix.runner }}
           path: target/kind-logs

@@ -20,12 +20,13 @@ jobs:
       - uses: actions/checkout@v5
         with: {fetch-depth: 0, persist-credentials: false} # upgrade checks build earlier releases
       - uses: ./.github/actions/toolchain
+        with: {free-space: true}
       - run: .ci/as-root deploy/dev/verify --all --part ${{ matrix.part }}/${{ strategy.job-total }}
         env:
           ASHLAR_KUBERNETES_FROM: source
           ASHLAR_SEED: ${{ inputs.seed || format('{0}0000', github.run_number) }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: part-${{ matrix.part }}
           path: target/*-logs
@@ -38,5 +39,5 @@ jobs:
       - uses: ./.github/actions/toolchain
       - run: .ci/as-root deploy/dev/explore 120
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with: {name: explore, path: target/explore-logs}

@@ -7,6 +7,10 @@ permissions:
 jobs:
   ci:
     uses: ./.github/workflows/ci.yml
+  kind:
+    uses: ./.github/workflows/kind.yml
+  scan:
+    uses: ./.github/workflows/scan.yml
   all: # with the planted bugs and the rotation, which CI leaves out
     runs-on: ubuntu-24.04
     timeout-minutes: 240
@@ -18,23 +22,35 @@ jobs:
       - uses: actions/checkout@v5
         with: {fetch-depth: 0, persist-credentials: false} # upgrade checks build earlier releases
       - uses: ./.github/actions/toolchain
+        with: {free-space: true}
       - run: .ci/as-root deploy/dev/verify --all --no-guests --no-benchmarks --part ${{ matrix.part }}/${{ strategy.job-total }}
         env:
           ASHLAR_SEED: "1"
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with: {name: "part-${{ matrix.part }}", path: target/*-logs}
   publish:
-    needs: [ci, all]
+    needs: [ci, kind, scan, all]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:
       contents: write
       packages: write
+      id-token: write
+      attestations: write
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: ./.github/actions/toolchain
-      - run: .ci/as-root .ci/publish
+      - id: publish
+        run: .ci/as-root .ci/publish
         env:
           GH_TOKEN: ${{ github.token }}
+      - name: Sign the provenance of the files
+        uses: actions/attest-build-provenance@v3
+        with: {subject-checksums: target/release/SHA256SUMS}
+      - name: Sign the provenance of the image
+        uses: actions/attest-build-provenance@v3
+        with:
+          subject-name: ${{ steps.publish.outputs.image }}
+          subject-digest: ${{ steps.publish.outputs.digest }}

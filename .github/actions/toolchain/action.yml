@@ -1,15 +1,22 @@
 name: Toolchain
 description: The JDK, Go and Node.js, with the download caches. The scripts install everything else.
+inputs:
+  free-space:
+    description: Removes unused SDKs. A runner is promised 14 GB, and the pools of the laptop check take 30 GiB.
+    default: "false"
 runs:
   using: composite
   steps:
+    - if: inputs.free-space == 'true'
+      shell: bash
+      run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /opt/ghc /opt/hostedtoolcache/CodeQL && df -h /
     - uses: actions/setup-java@v5
       with: {distribution: temurin, java-version: "25"}
     - uses: actions/setup-go@v6
       with: {go-version: "1.26", cache: false}
     - uses: actions/setup-node@v6
       with: {node-version: "22"}
-    - uses: actions/cache@v4
+    - uses: actions/cache@v5
       with:
         path: |
           ~/.m2/repository

@@ -42,7 +42,7 @@ final class ReleaseTest {
     version = Inputs.version();
     registry = new Registry(Inputs.registry(work), work, 0, List.of());
     prefix = registry.address() + "/storage";
-    assertThat(release(Inputs.packages(), "--insecure", prefix))
+    assertThat(release(Inputs.packages(), "--assets", work + "/assets", "--insecure", prefix))
         .endsWith("oci://" + prefix + "/charts/ashlar");
   }
 
@@ -63,6 +63,17 @@ final class ReleaseTest {
         .contains(image() + "@sha256:" + digest)
         .containsPattern("- amd64\\s+- arm64")
         .doesNotContain("ashlar.io/ashlar:", "SNAPSHOT");
+  }
+
+  @Test
+  void theAssetsPinTheImageToo() throws Exception {
+    String pinned = shell("cd assets && sha256sum --check --quiet SHA256SUMS && cat *-image.txt");
+    assertThat(pinned).startsWith(image() + "@sha256:");
+    assertThat(shell("\"$1\" show values assets/*.tgz", Inputs.helm())).contains(pinned);
+    assertThat(work.resolve("assets/ashlar-" + version + ".yaml"))
+        .content()
+        .contains("image: " + pinned)
+        .doesNotContain("ashlar.io/ashlar:", "imagePullPolicy: Never");
   }
 
   @Test
