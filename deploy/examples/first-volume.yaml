@@ -1,4 +1,4 @@
-# A volume of the chart's class, which has two copies, and a pod that writes to it every second.
+# A volume of the chart's class, and a pod that writes to it every second.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

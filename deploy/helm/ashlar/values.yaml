@@ -19,11 +19,14 @@ imagePrePull:
 podLabels: {}
 podAnnotations: {}
 
-# The node daemons' HTTP proxy for S3, as http://HOST:PORT. noProxy lists hosts and domains, separated by commas.
+# The node daemons' HTTP proxy for backups, as http://HOST:PORT. noProxy lists hosts and domains, separated by commas.
+# For a login, see docs/guides/backup.md#use-a-proxy.
 proxy:
   httpProxy: ""
   httpsProxy: ""
   noProxy: ""
+  # The authority of a proxy that inspects TLS, as PEM.
+  ca: ""
 
 controller:
   # Controllers; all of them serve, one leads.
@@ -118,7 +121,7 @@ node:
   balanceRate: 64M
   # The most space in stateDir that backups use to read scattered blocks in disk order; "0" turns that off.
   backupScratch: 16G
-  # Marks a node's loop devices; $(NODE_NAME) may be part of it. The default gets a hash of the node's name.
+  # Marks a node's loop devices; $(NODE_NAME) may be part of it. The default gets a suffix that is unique to the node.
   tag: ashlar
   # Kernel interface of new volume devices: auto, ublk, nbd or fuse. See docs/reference/kernels.md.
   frontEnd: auto
@@ -251,6 +254,10 @@ vault:
   # Trusted certificates in PEM; by default the public authorities.
   ca: ""
 
+# Makes "helm uninstall" refuse while pods use volumes, whose mounts it would break.
+uninstallProtection:
+  enabled: false
+
 # Fails the installation at once if Pod Security would reject the node daemons.
 podSecurityCheck:
   enabled: true
@@ -265,6 +272,7 @@ seLinuxMount: true
 networkPolicy:
   enabled: false
   # The nodes and the Kubernetes API server, as ipBlock peers. They reach every port of the controllers. Empty admits any source.
+  # Cilium needs more: see docs/reference/platforms.md#cilium.
   clusterFrom: []
   # Further clients of the API, the web UI and snapshot metadata, such as an ingress controller.
   apiFrom: []

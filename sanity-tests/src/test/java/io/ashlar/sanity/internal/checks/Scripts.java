@@ -193,7 +193,11 @@ import io.ashlar.sanity.internal.checks.Check.Tier;
 @Check(
     name = "87-laptop",
     tier = Tier.NIGHTLY,
-    paths = {"^Dockerfile$", "^sanity-tests/kubernetes/laptop/"},
+    paths = {
+      "^Dockerfile$",
+      "^deploy/(plugin/|examples/values/)",
+      "^sanity-tests/kubernetes/(laptop/|on-kind)"
+    },
     command = "sanity-tests/kubernetes/laptop/run")
 @Check(name = "89-systemd", tier = Tier.GUEST, paths = "^deploy/package/")
 @Check(name = "90-bench", tier = Tier.BENCHMARK, covers = BENCH)

@@ -9,6 +9,7 @@ import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.Terminal;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -42,7 +43,14 @@ public final class UiCommand extends Verb {
           .printf(
               "Signed in as %s (%s). Keep the address private. Press Ctrl-C to stop.%n",
               me.user(), me.role());
-      if (!noBrowser && Terminal.console().isPresent()) {
+      String pod = System.getenv().getOrDefault("POD_NAME", "");
+      String namespace = System.getenv().getOrDefault("POD_NAMESPACE", "");
+      if (!pod.isEmpty() && !namespace.isEmpty()) {
+        notes()
+            .printf(
+                "That address is in a pod. To reach it, run: kubectl port-forward -n %s %s %d%n",
+                namespace, pod, URI.create(proxy.url()).getPort());
+      } else if (!noBrowser && Terminal.console().isPresent()) {
         openBrowser(proxy.url());
       }
       Thread.currentThread().join();

@@ -1,0 +1,108 @@
+package io.ashlar.controller.kubernetes;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.KubernetesResourceList;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Listable;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The chart's pre-delete Job: {@code UninstallCheckMain NAMESPACE RELEASE REVISION} fails while
+ * pods use Ashlar's volumes. It asks only Kubernetes, so it works without a controller.
+ */
+final class UninstallCheckMain {
+  private static final long PAGE_ITEMS = 200;
+  private static final int PODS_SHOWN = 30;
+
+  private final Set<String> claims = new HashSet<>();
+  private final List<String> users = new ArrayList<>();
+
+  public static void main(String[] args) {
+    UninstallCheckMain check = new UninstallCheckMain();
+    Optional<String> obstacle;
+    try (KubernetesClient client = KubernetesClients.open()) {
+      forEach(client.persistentVolumes(), check::addVolume);
+      forEach(client.pods().inAnyNamespace(), check::addPod);
+      obstacle = check.obstacle();
+    } catch (KubernetesClientException failed) {
+      obstacle = Optional.of("Cannot tell whether pods use volumes: " + failed.getMessage());
+    }
+    if (obstacle.isEmpty()) {
+      return;
+    }
+    // Helm marks the release as uninstalling before this hook, and then refuses upgrades.
+    System.out.printf(
+        """
+        %1$s
+        Nothing was removed.
+        To uninstall regardless:  helm uninstall %3$s --namespace %2$s --no-hooks
+        To keep Ashlar, so that Helm can upgrade it again:  helm rollback %3$s %4$s --namespace %2$s
+        """,
+        obstacle.get(), args[0], args[1], args[2]);
+    System.exit(1);
+  }
+
+  private static <T extends HasMetadata> void forEach(
+      Listable<? extends KubernetesResourceList<T>> objects, Consumer<T> visitor) {
+    String next = null;
+    do {
+      KubernetesResourceList<T> page =
+          objects.list(new ListOptionsBuilder().withLimit(PAGE_ITEMS).withContinue(next).build());
+      page.getItems().forEach(visitor);
+      next = page.getMetadata().getContinue();
+    } while (next != null && !next.isEmpty());
+  }
+
+  void addVolume(PersistentVolume volume) {
+    ObjectReference claim = volume.getSpec().getClaimRef();
+    if (claim != null
+        && volume.getSpec().getCsi() != null
+        && Bindings.DRIVER.equals(volume.getSpec().getCsi().getDriver())) {
+      claims.add(claim.getNamespace() + "/" + claim.getName());
+    }
+  }
+
+  /** Must follow the volumes. A pod that is being deleted still needs its unmount. */
+  void addPod(Pod pod) {
+    String phase = pod.getStatus().getPhase();
+    if (pod.getSpec().getNodeName() == null
+        || "Succeeded".equals(phase)
+        || "Failed".equals(phase)) {
+      return;
+    }
+    String prefix = pod.getMetadata().getNamespace() + "/";
+    String name = prefix + pod.getMetadata().getName();
+    for (Volume volume : pod.getSpec().getVolumes()) {
+      var claim = volume.getPersistentVolumeClaim();
+      if ((claim != null && claims.contains(prefix + claim.getClaimName()))
+          || (volume.getEphemeral() != null && claims.contains(name + "-" + volume.getName()))) {
+        users.add(name);
+        return;
+      }
+    }
+  }
+
+  Optional<String> obstacle() {
+    if (users.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> lines = new ArrayList<>(users.stream().limit(PODS_SHOWN).toList());
+    if (users.size() > PODS_SHOWN) {
+      lines.add("and %d more".formatted(users.size() - PODS_SHOWN));
+    }
+    return Optional.of(
+        "Uninstalling Ashlar would break the mounts of these pods. Stop them first:\n  "
+            + String.join("\n  ", lines));
+  }
+}
