@@ -1,6 +1,5 @@
 package io.ashlar.cli;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -11,22 +10,32 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Renders the parser's model as docs/reference/commands.md. */
+/** Renders the parser's model as docs/reference/commands.md, an index of what --help explains. */
 record CommandReference(CommandLine root) {
+  private static final String HEADER = "| Command | Purpose | Options |\n|---|---|---|\n";
+
   String page() {
-    return """
-    # Commands
+    StringBuilder page =
+        new StringBuilder(
+            """
+            # Commands
 
-    The [CLI page](cli.md) covers installation, output formats and exit codes.
+            `ashlar COMMAND --help` explains each command and option, with defaults and examples. The [CLI page](cli.md) covers installation, output formats and exit codes.
 
-    <!-- Generated from the commands' help: run ManualCommandsTest with -Dashlar.updateDocs=true. -->
+            <!-- Generated from the commands' help: run ManualCommandsTest with -Dashlar.updateDocs=true. -->
 
-    ## Common options
-
-    Every command that uses the controller takes these.
-    """
-        + table(common().stream().sorted(Comparator.comparing(OptionSpec::longestName)))
-        + sections(root);
+            """);
+    page.append(
+        "Every command that uses the controller also takes %s.\n"
+            .formatted(names(common().stream())));
+    page.append("\n## General\n\n").append(HEADER);
+    children(root).filter(it -> it.getSubcommands().isEmpty()).forEach(it -> page.append(rows(it)));
+    for (CommandLine group : children(root).filter(it -> !it.getSubcommands().isEmpty()).toList()) {
+      page.append("\n## ashlar %s\n\n".formatted(group.getCommandName()))
+          .append(HEADER)
+          .append(rows(group));
+    }
+    return page.toString();
   }
 
   /** That command has no option of its own. */
@@ -34,68 +43,46 @@ record CommandReference(CommandLine root) {
     return root.getSubcommands().get("whoami").getCommandSpec().options();
   }
 
-  private String sections(CommandLine parent) {
+  private static Stream<CommandLine> children(CommandLine parent) {
     return parent.getSubcommands().values().stream()
         .distinct()
-        .filter(it -> !it.getCommandSpec().usageMessage().hidden())
-        .map(
-            it ->
-                (parent.equals(root) ? "\n## " : "\n### ")
-                    + section(it.getCommandSpec())
-                    + sections(it))
-        .collect(Collectors.joining());
+        .filter(it -> !it.getCommandSpec().usageMessage().hidden());
   }
 
-  private String section(CommandSpec command) {
-    StringJoiner text = new StringJoiner(" ", command.qualifiedName() + "\n\n", "\n");
-    StringJoiner examples = new StringJoiner("\n", "\n```sh\n", "\n```\n").setEmptyValue("");
-    for (String line : command.usageMessage().description()) {
-      if (line.startsWith("Example: ")) {
-        examples.add(line.substring("Example: ".length()));
-      } else {
-        text.add(markdown(line));
+  private String rows(CommandLine command) {
+    if (!command.getSubcommands().isEmpty()) {
+      return children(command).map(this::rows).collect(Collectors.joining());
+    }
+    CommandSpec spec = command.getCommandSpec();
+    StringJoiner usage =
+        new StringJoiner(" ").add(spec.qualifiedName().replaceFirst("^ashlar ", ""));
+    for (ArgSpec argument : spec.positionalParameters()) {
+      if (!argument.hidden()) {
+        String label =
+            argument.paramLabel().replace('|', '/') + (argument.isMultiValue() ? "..." : "");
+        usage.add(argument.arity().min() == 0 ? "[" + label + "]" : label);
       }
     }
-    Stream.of(command.aliases()).forEach(it -> text.add("It is also named `" + it + "`."));
-    Set<String> shared = common().stream().map(CommandReference::row).collect(Collectors.toSet());
-    return text
-        + table(
-            Stream.concat(
-                command.positionalParameters().stream(),
-                command.options().stream()
-                    .filter(it -> !shared.contains(row(it)))
-                    .sorted(Comparator.comparing(OptionSpec::longestName))))
-        + examples;
+    Set<String> shared =
+        common().stream().map(CommandReference::identity).collect(Collectors.toSet());
+    return "| `%s` | %s | %s |\n"
+        .formatted(
+            usage,
+            markdown(spec.usageMessage().description()[0]),
+            names(spec.options().stream().filter(it -> !shared.contains(identity(it)))));
   }
 
-  private static String table(Stream<? extends ArgSpec> arguments) {
-    String rows =
-        arguments
-            .filter(it -> !it.hidden())
-            .map(CommandReference::row)
-            .collect(Collectors.joining());
-    return rows.isEmpty() ? "" : "\n| Argument | Meaning |\n|---|---|\n" + rows;
+  /** A command may give a common option's name another meaning. */
+  private static String identity(OptionSpec option) {
+    return option.longestName() + " " + option.paramLabel();
   }
 
-  private static String row(ArgSpec argument) {
-    String label = argument.paramLabel();
-    String meaning = markdown(String.join(" ", argument.description()));
-    if (label.contains("|")) {
-      meaning += " One of " + label.replace("|", ", ") + ".";
-      label = "VALUE";
-    }
-    if (argument instanceof OptionSpec option) {
-      String names =
-          String.join(", ", option.names()).replace("--", option.negatable() ? "--[no-]" : "--");
-      return "| `%s` | %s%s |\n"
-          .formatted(
-              option.arity().max() > 0 ? names + " " + label : names,
-              option.required() ? "Required. " : "",
-              meaning);
-    }
-    label += argument.isMultiValue() ? "..." : "";
-    return "| `%s` | %s |\n"
-        .formatted(argument.arity().min() == 0 ? "[" + label + "]" : label, meaning);
+  private static String names(Stream<OptionSpec> options) {
+    return options
+        .filter(it -> !it.hidden())
+        .map(it -> "`" + it.longestName() + "`")
+        .sorted()
+        .collect(Collectors.joining(", "));
   }
 
   private static String markdown(String help) {
