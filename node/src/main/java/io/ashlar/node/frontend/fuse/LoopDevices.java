@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -118,6 +119,17 @@ final class LoopDevices {
 
   /** Binds a free device to the file, for direct I/O. */
   static Loop bind(Path file, boolean readOnly, int sectorBytes) throws IOException {
+    return verified(
+        bindFree(file, DeviceNodes::freeLoop, loop -> bindCommand(loop, readOnly, sectorBytes)));
+  }
+
+  /** Asks the kernel for the index of an unbound device. */
+  interface FreeIndex {
+    int get() throws IOException;
+  }
+
+  static Loop bindFree(Path file, FreeIndex free, Function<Loop, List<String>> command)
+      throws IOException {
     IOException last = null;
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       Loop loop;
@@ -125,17 +137,17 @@ final class LoopDevices {
       // The kernel names the same free device until it is bound. Other processes still compete.
       boolean exclusive = Uninterruptibles.tryLockUninterruptibly(BINDING, BINDING_WAIT);
       try {
-        loop = new Loop(DeviceNodes.freeLoop(), file.toString());
-        result = ChildProcess.run(LIMIT, bindCommand(loop, readOnly, sectorBytes));
+        loop = new Loop(free.get(), file.toString());
+        result = ChildProcess.run(LIMIT, command.apply(loop));
       } finally {
         if (exclusive) {
           BINDING.unlock();
         }
       }
       if (result.isOk()) {
-        return verified(loop);
+        return loop;
       }
-      last = ChildProcess.failure(bindCommand(loop, readOnly, sectorBytes), result);
+      last = ChildProcess.failure(command.apply(loop), result);
       if (!result.said().contains("busy")) {
         break;
       }
