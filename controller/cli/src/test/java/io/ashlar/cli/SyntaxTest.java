@@ -137,7 +137,7 @@ final class SyntaxTest {
           delete volume a --ignore-not-found, exit code 3
           cordon node1, ashlar node cordon NODE
           delete volume/a snapshot/b, one kind of object
-          volume get a b, unexpected argument 'b'
+          volume verify a b, unexpected argument 'b'
           volume list -o jsonpath={.items}, jq
           backup ls, backup list
           """)

@@ -6,6 +6,7 @@ import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.binding.ApiObject;
 import io.ashlar.cli.internal.client.binding.Call;
 import io.ashlar.cli.internal.view.View;
+import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -47,8 +48,8 @@ public abstract class NamedResource<T extends ApiObject> {
     }
   }
 
-  private void printOne(Verb verb, Api api, String name) throws Failure, InterruptedException {
-    verb.print(api.call(get(name)), view);
+  private void print(Verb verb, Api api, List<String> names) throws Failure, InterruptedException {
+    verb.printNamed(names, name -> api.call(get(name)), view);
   }
 
   /** A command about one object. */
@@ -62,11 +63,16 @@ public abstract class NamedResource<T extends ApiObject> {
   @Command(
       name = "get",
       mixinStandardHelpOptions = true,
-      description = "Shows one ${PARENT-COMMAND-NAME}.")
-  public static final class Get extends ObjectVerb {
+      description = "Shows one ${PARENT-COMMAND-NAME}, or lists several.")
+  public static final class Get extends Verb {
+    @ParentCommand private NamedResource<?> resource;
+
+    @Parameters(index = "0..*", arity = "1..*", paramLabel = "NAME", description = "Its name.")
+    private List<String> names;
+
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      resource.printOne(this, api, name);
+      resource.print(this, api, names);
     }
   }
 

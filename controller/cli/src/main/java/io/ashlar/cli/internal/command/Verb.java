@@ -1,5 +1,6 @@
 package io.ashlar.cli.internal.command;
 
+import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.binding.ApiObject;
@@ -11,6 +12,7 @@ import io.ashlar.cli.internal.view.View;
 import io.ashlar.model.Durations;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
@@ -88,6 +90,41 @@ public abstract class Verb implements Callable<Integer> {
   /** For a result that has no view. */
   protected final void print(ApiObject object, String text) {
     out().print(format.render(object, () -> text));
+  }
+
+  /** Reads one object by the name that the user gave. */
+  protected interface Lookup<T> {
+    T find(String name) throws Failure, InterruptedException;
+  }
+
+  /**
+   * One object in detail. Like kubectl, several as a list, and an error for the missing ones after
+   * it.
+   */
+  protected final <T extends ApiObject> void printNamed(
+      List<String> names, Lookup<T> lookup, View<T> view) throws Failure, InterruptedException {
+    if (names.size() == 1) {
+      print(lookup.find(names.getFirst()), view);
+      return;
+    }
+    List<T> found = new ArrayList<>();
+    List<String> missing = new ArrayList<>();
+    for (String name : names) {
+      try {
+        found.add(lookup.find(name));
+      } catch (Failure failed) {
+        if (failed.exitCode() != ExitCodes.NOT_FOUND) {
+          throw failed;
+        }
+        missing.add(failed.getMessage());
+      }
+    }
+    if (!found.isEmpty()) {
+      printList(found, view);
+    }
+    if (!missing.isEmpty()) {
+      throw new Failure(ExitCodes.NOT_FOUND, String.join("; ", missing));
+    }
   }
 
   protected final <T extends ApiObject> void printList(ItemList<T> list, View<T> view) {

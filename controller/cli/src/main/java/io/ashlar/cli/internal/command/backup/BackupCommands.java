@@ -97,14 +97,21 @@ public final class BackupCommands {
     }
   }
 
-  @Command(name = "get", mixinStandardHelpOptions = true, description = "Shows one backup.")
+  @Command(
+      name = "get",
+      mixinStandardHelpOptions = true,
+      description = "Shows one backup, or lists several.")
   static final class Get extends Verb {
-    @Parameters(index = "0", paramLabel = "BACKUP", description = "Its name or id.")
-    private String backup;
+    @Parameters(
+        index = "0..*",
+        arity = "1..*",
+        paramLabel = "BACKUP",
+        description = "Its name or id.")
+    private List<String> backups;
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      print(api.call(Operations.getBackup(backup)), VIEW);
+      printNamed(backups, name -> api.call(Operations.getBackup(name)), VIEW);
     }
   }
 

@@ -13,6 +13,7 @@ import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.NodeView;
 import io.ashlar.cli.internal.view.ProgressLine;
 import io.ashlar.cli.internal.view.View;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -147,10 +148,17 @@ public final class NodeCommands {
   }
 
   @Command(name = "get", mixinStandardHelpOptions = true, description = "Shows one node.")
-  static final class Get extends NodeVerb {
+  static final class Get extends Verb {
+    @Parameters(
+        index = "0..*",
+        arity = "1..*",
+        paramLabel = "NAME",
+        description = "The node's name.")
+    private List<String> names;
+
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      print(api.call(Operations.getNode(name)), VIEW);
+      printNamed(names, name -> api.call(Operations.getNode(name)), VIEW);
     }
   }
 }

@@ -65,14 +65,21 @@ public final class SnapshotCommands {
     }
   }
 
-  @Command(name = "get", mixinStandardHelpOptions = true, description = "Shows one snapshot.")
+  @Command(
+      name = "get",
+      mixinStandardHelpOptions = true,
+      description = "Shows one snapshot, or lists several.")
   static final class Get extends Verb {
-    @Parameters(paramLabel = "SNAPSHOT", description = "Its name or id.")
-    private String snapshot;
+    @Parameters(
+        index = "0..*",
+        arity = "1..*",
+        paramLabel = "SNAPSHOT",
+        description = "Its name or id.")
+    private List<String> snapshots;
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      print(api.call(Operations.getSnapshot(snapshot)), VIEW);
+      printNamed(snapshots, name -> api.call(Operations.getSnapshot(name)), VIEW);
     }
   }
 
@@ -92,7 +99,7 @@ public final class SnapshotCommands {
         names = "--volume",
         paramLabel = "VOLUME",
         required = true,
-        description = "A volume's name or id; may be repeated.")
+        description = "A volume's name, id or NAMESPACE/CLAIM; may be repeated.")
     private List<String> volumes = new ArrayList<>();
 
     @Mixin private RepeatGuard repeat;

@@ -11,6 +11,7 @@ import io.ashlar.cli.internal.command.OperationWait;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.OperationView;
 import io.ashlar.cli.internal.view.View;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -65,10 +66,17 @@ public final class OperationCommands {
   }
 
   @Command(name = "get", mixinStandardHelpOptions = true, description = "Shows an operation.")
-  static final class Get extends OperationVerb {
+  static final class Get extends Verb {
+    @Parameters(
+        index = "0..*",
+        arity = "1..*",
+        paramLabel = "ID",
+        description = "As 'operation list' shows it.")
+    private List<String> ids;
+
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      print(api.call(Operations.getOperation(id)), VIEW);
+      printNamed(ids, id -> api.call(Operations.getOperation(id)), VIEW);
     }
   }
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
       "Needed only if the node has no API access; otherwise 'volume mount' does this too."
     })
 final class VolumeAttach extends Verb {
-  @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name or id.")
+  @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name, id or NAMESPACE/CLAIM.")
   private String volume;
 
   @Parameters(index = "1", paramLabel = "NODE", description = "The node that will mount it.")

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = "Revokes a node's access to a volume, outside Kubernetes.")
 final class VolumeDetach extends Verb {
-  @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name or id.")
+  @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name, id or NAMESPACE/CLAIM.")
   private String volume;
 
   @Option(

@@ -4,13 +4,36 @@ import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Volume;
+import io.ashlar.cli.internal.command.Verb;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code ashlar volume get}. */
-@Command(name = "get", mixinStandardHelpOptions = true, description = "Shows one volume.")
-final class VolumeGet extends VolumeVerb {
+@Command(
+    name = "get",
+    mixinStandardHelpOptions = true,
+    description = "Shows one volume, or lists several.")
+final class VolumeGet extends Verb {
+
+  @Parameters(
+      index = "0..*",
+      arity = "1..*",
+      paramLabel = "VOLUME",
+      description = "Its name, id or NAMESPACE/CLAIM.")
+  private List<String> volumes;
+
+  @Option(names = "--wait", description = "Show progress until all replicas are in sync.")
+  private boolean wait;
+
   @Override
-  Volume result(Api api, String volume) throws Failure, InterruptedException {
-    return api.call(Operations.getVolume(volume));
+  protected void run(Api api) throws Failure, InterruptedException {
+    printNamed(volumes, name -> read(api, name), VolumeCommands.VIEW);
+  }
+
+  private Volume read(Api api, String name) throws Failure, InterruptedException {
+    Volume now = api.call(Operations.getVolume(name));
+    return wait ? new SyncWait(api, notes()).until(now) : now;
   }
 }

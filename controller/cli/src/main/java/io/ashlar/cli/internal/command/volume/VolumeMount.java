@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 final class VolumeMount extends Verb {
   @Mixin private LocalNode node;
 
-  @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name or id.")
+  @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name, id or NAMESPACE/CLAIM.")
   private String volume;
 
   @Parameters(

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 final class VolumeUnmount extends Verb {
   @Mixin private LocalNode node;
 
-  @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name or id.")
+  @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name, id or NAMESPACE/CLAIM.")
   private String volume;
 
   @Option(
