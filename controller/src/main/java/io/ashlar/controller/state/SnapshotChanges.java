@@ -1,6 +1,7 @@
 package io.ashlar.controller.state;
 
 import io.ashlar.controller.state.internal.Counters;
+import io.ashlar.controller.state.internal.OriginalClaim;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
@@ -71,7 +72,7 @@ public final class SnapshotChanges {
         snapshot.coordinator(),
         snapshot.hidden(),
         snapshot.group(),
-        record.spec().requestedBytes());
+        OriginalClaim.requestedBytes(record.spec()));
   }
 
   /** The snapshot that is there under this name. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.backup.Manifest;
+import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.internal.labels.DeploymentTool;
@@ -39,6 +40,19 @@ public record OriginalClaim(ClaimMetadata metadata) {
 
   public boolean isShared() {
     return accessModes().stream().anyMatch(it -> it.endsWith("Many"));
+  }
+
+  /**
+   * The request that the volume's size was rounded up from, if it was. Release 0.1.0 did not record
+   * it, but the claim has it.
+   */
+  public static Optional<Long> requestedBytes(VolumeSpec spec) {
+    if (spec.requestedBytes().isPresent() || spec.claimMetadata().isEmpty()) {
+      return spec.requestedBytes();
+    }
+    long claimed = spec.claimMetadata().get().requestedBytes();
+    long excess = spec.sizeBytes() - claimed;
+    return claimed > 0 && excess > 0 && excess < 1 << 20 ? Optional.of(claimed) : Optional.empty();
   }
 
   /**
