@@ -21,6 +21,7 @@ import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.observe.UnguardedNodes;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.ports.Periodic;
+import io.ashlar.controller.internal.repair.RepairReconciler;
 import io.ashlar.controller.internal.restore.ReplaceReconciler;
 import io.ashlar.controller.internal.rewind.RewindReconciler;
 import io.ashlar.controller.internal.volume.ClaimLabelSync;
@@ -40,6 +41,7 @@ import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.telemetry.EventLog;
 import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.env.Clock;
+import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -141,7 +143,7 @@ final class PeriodicTasks {
     term.every(TICK.dividedBy(2), "trash", new TrashCollector(cluster, events)::step);
     term.every(TICK, "adoptions", new AdoptionReconciler(cluster, events)::step);
     term.every(TICK, "node-starts", new StartReconciler(cluster, events)::step);
-    leadRewinds(term);
+    leadRewindsAndRepairs(term);
     claimObjects.ifPresent(it -> leadReplacements(term, it));
     claimObjects.ifPresent(
         it ->
@@ -153,11 +155,20 @@ final class PeriodicTasks {
     orchestrator.ifPresent(it -> lead(term, it));
   }
 
-  private void leadRewinds(Periodic term) {
+  private void leadRewindsAndRepairs(Periodic term) {
     RewindReconciler rewinds = new RewindReconciler(cluster, claimObjects, events);
     ReconcileLoop loop = new ReconcileLoop("rewind", rewinds::step, cluster.platform());
     term.onClose(loop::close);
-    term.every(TICK, "rewinds", () -> rewinds.active().forEach(loop::kick));
+    RepairReconciler repairs = new RepairReconciler(cluster, this::stageSecrets);
+    ReconcileLoop repairLoop = new ReconcileLoop("repair", repairs::step, cluster.platform());
+    term.onClose(repairLoop::close);
+    term.every(
+        TICK,
+        "rewinds",
+        () -> {
+          rewinds.active().forEach(loop::kick);
+          repairs.active().forEach(repairLoop::kick);
+        });
   }
 
   private void leadReplacements(Periodic term, ClaimObjects claims) {
@@ -167,14 +178,13 @@ final class PeriodicTasks {
     term.every(TICK, "replacements", () -> replacements.active().forEach(loop::kick));
   }
 
+  private Map<String, String> stageSecrets(VolumeId volume) {
+    return orchestrator.map(it -> it.claims().stageSecrets(volume)).orElse(Map.of());
+  }
+
   private void leadShares(Periodic term) {
     ShareReconciler shares =
-        new ShareReconciler(
-            cluster,
-            new ServerLoss(cluster),
-            volume -> orchestrator.map(it -> it.claims().stageSecrets(volume)).orElse(Map.of()),
-            events,
-            clock);
+        new ShareReconciler(cluster, new ServerLoss(cluster), this::stageSecrets, events, clock);
     ReconcileLoop loop = new ReconcileLoop("share", shares::step, cluster.platform());
     term.onClose(loop::close);
     term.every(TICK.dividedBy(2), "shares", () -> shares.active().forEach(loop::kick));

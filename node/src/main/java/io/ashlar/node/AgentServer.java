@@ -75,6 +75,7 @@ final class AgentServer implements AutoCloseable {
             node.dependencies);
     this.service =
         new AgentService(replicas, coordinators, devices.attachments::resized, node.clock::nanos);
+    telemetry.status.announceMountProblems(mounts.csi::mountProblems);
     PowerLossService powerLoss =
         new PowerLossService(replicas, coordinators, devices.attachments::has);
     StatsService stats =
@@ -104,6 +105,7 @@ final class AgentServer implements AutoCloseable {
             .intercept(new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .addService(mounts.local.pageCacheService())
             .addService(mounts.local.fileSystemStatsService())
+            .addService(mounts.local.repairService())
             .addService(new ShareAgentService(mounts.shares))
             .addService(moves.service)
             .addService(backups)

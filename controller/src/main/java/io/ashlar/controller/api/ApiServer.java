@@ -34,6 +34,7 @@ import io.ashlar.controller.api.internal.volume.DiagnosisResource;
 import io.ashlar.controller.api.internal.volume.IoResource;
 import io.ashlar.controller.api.internal.volume.OperationsResource;
 import io.ashlar.controller.api.internal.volume.PowerLossResource;
+import io.ashlar.controller.api.internal.volume.RepairResource;
 import io.ashlar.controller.api.internal.volume.ReplacementsResource;
 import io.ashlar.controller.api.internal.volume.RewindResource;
 import io.ashlar.controller.api.internal.volume.TrashResource;
@@ -166,6 +167,7 @@ public final class ApiServer implements AutoCloseable {
     all.add(new AttachmentsResource(context));
     all.add(new PowerLossResource(context));
     all.add(new ComparisonResource(context));
+    all.add(new RepairResource(context));
     all.add(new TrashResource(context));
     all.add(new RewindResource(context));
     all.add(new BranchesResource(context));

@@ -36,7 +36,11 @@ import io.ashlar.control.v1.VerifyBlocksRequest;
 import io.ashlar.control.v1.VolumeStatusReply;
 import io.ashlar.control.v1.VolumeStatusRequest;
 import io.ashlar.control.v1.internal.CompareRequest;
+import io.ashlar.control.v1.internal.FileSystemRepairsGrpc;
 import io.ashlar.control.v1.internal.PowerLossGrpc;
+import io.ashlar.control.v1.internal.RepairOutputRequest;
+import io.ashlar.control.v1.internal.RepairReply;
+import io.ashlar.control.v1.internal.RepairRequest;
 import io.ashlar.control.v1.internal.ReplicaComparisonGrpc;
 import io.ashlar.control.v1.internal.StopWaitingRequest;
 import io.ashlar.controller.internal.health.Inventory;
@@ -367,6 +371,27 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
             PageCacheGrpc.newBlockingStub(stub.getChannel())
                 .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .sync(request));
+  }
+
+  @Internal
+  @Override
+  public RepairReply repair(NodeId node, RepairRequest request) throws AgentException {
+    return call(node, "repairing a file system", stub -> repairs(stub).advance(request));
+  }
+
+  @Internal
+  @Override
+  public String repairOutput(NodeId node, VolumeId volume, long id) throws AgentException {
+    RepairOutputRequest request =
+        RepairOutputRequest.newBuilder().setVolumeId(volume.value()).setId(id).build();
+    return call(node, "reading a repair's output", stub -> repairs(stub).getOutput(request))
+        .getText();
+  }
+
+  private static FileSystemRepairsGrpc.FileSystemRepairsBlockingStub repairs(
+      NodeAgentGrpc.NodeAgentBlockingStub stub) {
+    return FileSystemRepairsGrpc.newBlockingStub(stub.getChannel())
+        .withDeadline(stub.getCallOptions().getDeadline());
   }
 
   @Internal

@@ -7,6 +7,8 @@ import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.control.v1.ListBlocksReply;
 import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ShareReport;
+import io.ashlar.control.v1.internal.RepairReply;
+import io.ashlar.control.v1.internal.RepairRequest;
 import io.ashlar.controller.internal.health.Corruption;
 import io.ashlar.controller.internal.health.Inventory;
 import io.ashlar.controller.internal.health.ObservedReplica;
@@ -188,6 +190,19 @@ public interface NodeAgents {
       throws AgentException {
     throw new AgentException(
         AgentException.Kind.REFUSED, node, "comparing replicas", "not supported", null);
+  }
+
+  /** Starts or continues a file system repair on the node that has the volume attached. */
+  @Internal
+  default RepairReply repair(NodeId node, RepairRequest request) throws AgentException {
+    throw new AgentException(
+        AgentException.Kind.REFUSED, node, "repairing a file system", "not supported", null);
+  }
+
+  /** What the tool of that repair has printed, if the node still has it. */
+  @Internal
+  default String repairOutput(NodeId node, VolumeId volume, long id) throws AgentException {
+    return "";
   }
 
   /** Has the node check, or take over, a pool of another node. */

@@ -1,9 +1,11 @@
 package io.ashlar.controller.nodes;
 
 import io.ashlar.control.v1.VolumeProblem;
+import io.ashlar.controller.internal.health.MountReports;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Internal;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -22,10 +24,20 @@ public final class ReportedFaults {
 
   private final Map<NodeId, Map<String, List<VolumeFault>>> byNode = new ConcurrentHashMap<>();
 
+  private final MountReports mounts = new MountReports();
+
+  /** The failures that concern a mount, and not the volume's replicas. */
+  @Internal
+  public MountReports mounts() {
+    return mounts;
+  }
+
   /** Replaces what a node reported before. Kinds of a newer release are ignored. */
   public void report(NodeId node, List<VolumeProblem> problems) {
     Map<String, List<VolumeFault>> faults = new HashMap<>();
-    for (VolumeProblem problem : problems.subList(0, Math.min(problems.size(), PER_NODE_MAX))) {
+    List<VolumeProblem> accepted = problems.subList(0, Math.min(problems.size(), PER_NODE_MAX));
+    mounts.report(node, accepted);
+    for (VolumeProblem problem : accepted) {
       String detail =
           problem
               .getDetail()
@@ -46,7 +58,7 @@ public final class ReportedFaults {
       case OUT_OF_SPACE -> Optional.of(VolumeFault.Kind.OUT_OF_SPACE);
       case DATA_LOST -> Optional.of(VolumeFault.Kind.DATA_LOST);
       case STALLED -> Optional.of(VolumeFault.Kind.STALLED);
-      case TAIL_UNVERIFIED, KIND_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
+      default -> Optional.empty();
     };
   }
 

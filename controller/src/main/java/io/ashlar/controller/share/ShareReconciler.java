@@ -8,6 +8,7 @@ import io.ashlar.controller.reconcile.replica.DetachedRepair;
 import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.FileSystemRepair;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
@@ -125,6 +126,7 @@ public final class ShareReconciler {
   private boolean mayChange(VolumeRecord record) {
     return isActive(record)
         && record.visible()
+        && !FileSystemRepair.isRunning(record)
         && record.operations().fencing().isEmpty()
         && cluster.nodes().haveSpoken()
         && cluster.isSure(record);

@@ -11,6 +11,7 @@ import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.state.internal.FileSystemRepair;
 import io.ashlar.controller.state.internal.MemberGroup;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
@@ -71,7 +72,8 @@ public record VolumeRecord(
     @StoredAs(value = "history", since = 4) Optional<VolumeHistory> history,
     @StoredAs(value = "rollbackJob", since = 4) Optional<RollbackJob> rollbackJob,
     @StoredAs(value = "replacement", since = 4) Optional<Replacement> replacement,
-    @StoredAs(value = "comparison", since = 6) Optional<Comparison> comparison)
+    @StoredAs(value = "comparison", since = 6) Optional<Comparison> comparison,
+    @StoredAs(value = "repair", since = 7) Optional<FileSystemRepair> repair)
     implements Indexed {
 
   public VolumeRecord {
@@ -87,6 +89,51 @@ public record VolumeRecord(
     rollbackJob = Objects.requireNonNullElse(rollbackJob, Optional.empty());
     replacement = Objects.requireNonNullElse(replacement, Optional.empty());
     comparison = Objects.requireNonNullElse(comparison, Optional.empty());
+    repair = Objects.requireNonNullElse(repair, Optional.empty());
+  }
+
+  /** With a file system that was never repaired. */
+  public VolumeRecord(
+      VolumeId id,
+      VolumeSpec spec,
+      Membership membership,
+      FormatState format,
+      String fsType,
+      Optional<Publication> publication,
+      Operations operations,
+      Optional<WrappedKey> key,
+      SnapshotBook snapshots,
+      Optional<ContentSource> source,
+      Integer era,
+      Optional<Share> share,
+      Optional<DataLoss> loss,
+      Optional<TrashEntry> trash,
+      Optional<Rewind> rewind,
+      Optional<VolumeHistory> history,
+      Optional<RollbackJob> rollbackJob,
+      Optional<Replacement> replacement,
+      Optional<Comparison> comparison) {
+    this(
+        id,
+        spec,
+        membership,
+        format,
+        fsType,
+        publication,
+        operations,
+        key,
+        snapshots,
+        source,
+        era,
+        share,
+        loss,
+        trash,
+        rewind,
+        history,
+        rollbackJob,
+        replacement,
+        comparison,
+        Optional.empty());
   }
 
   /** With replicas that were never compared. */
@@ -636,6 +683,11 @@ public record VolumeRecord(
     return with(copy -> copy.comparison = Optional.of(next));
   }
 
+  @Internal
+  public VolumeRecord withRepair(FileSystemRepair next) {
+    return with(copy -> copy.repair = Optional.of(next));
+  }
+
   private VolumeRecord with(Consumer<Builder> change) {
     Builder copy = new Builder();
     change.accept(copy);
@@ -662,6 +714,7 @@ public record VolumeRecord(
     Optional<RollbackJob> rollbackJob = rollbackJob();
     Optional<Replacement> replacement = replacement();
     Optional<Comparison> comparison = comparison();
+    Optional<FileSystemRepair> repair = repair();
 
     VolumeRecord build() {
       return new VolumeRecord(
@@ -683,7 +736,8 @@ public record VolumeRecord(
           history,
           rollbackJob,
           replacement,
-          comparison);
+          comparison,
+          repair);
     }
   }
 }

@@ -93,6 +93,7 @@ final class NodeRpcMatrixTest {
           "ShareAgent",
           "PowerLoss",
           "ReplicaComparison",
+          "FileSystemRepairs",
           "FileSystemStats",
           "NodeStats",
           "Catalog",

@@ -21,7 +21,11 @@ final class Coverage {
   }
 
   private static final int PAIRS_PER_SEED = 3;
-  private static final List<Stage> STAGES = List.of(Stage.values());
+
+  /** An application's volumes are raw. {@link RepairTest} has the faults meet a repair. */
+  static final List<Stage> STAGES =
+      Stream.of(Stage.values()).filter(it -> it != Stage.REPAIRING).toList();
+
   private static final List<Fault> FAULTS = List.of(Fault.values());
 
   static final int PAIRS = STAGES.size() * FAULTS.size();

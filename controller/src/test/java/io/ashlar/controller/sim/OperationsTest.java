@@ -23,6 +23,7 @@ import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Exclusion.Request;
 import io.ashlar.controller.state.internal.Exclusion.Stage;
 import io.ashlar.controller.state.internal.Exclusion.Verdict;
+import io.ashlar.controller.state.internal.FileSystemRepair;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
@@ -296,6 +297,7 @@ final class OperationsTest {
           job.attached(pending, new Attachment(volume.replicas().getFirst().node(), "boot"), "job");
       case ROLLBACK_QUEUED -> pending.withRollbackJob(Optional.of(job));
       case ROLLBACK_DEFERRED -> pending;
+      case REPAIRING -> FileSystemRepair.begun(volume, false, site.now());
       case REPLACE_WAITING -> volume.withReplacement(Optional.of(replacement));
       case REPLACING ->
           volume.withReplacement(Optional.of(replacement.in(Replacement.Phase.STOPPING, 0)));

@@ -289,8 +289,7 @@ final class RandomScenario {
       app.start(world.pick(count == 1 && world.random.nextBoolean() ? Verb.HOLDING : verbs));
     }
     Exclusion.Stage stage =
-        world.pick(
-            List.of(Exclusion.Stage.ROLLING_BACK, world.pick(List.of(Exclusion.Stage.values()))));
+        world.pick(List.of(Exclusion.Stage.ROLLING_BACK, world.pick(Coverage.STAGES)));
     timeline.runUntil(
         Duration.ofSeconds(world.random.nextInt(20)), () -> site.stages().contains(stage));
   }

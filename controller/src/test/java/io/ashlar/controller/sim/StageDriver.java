@@ -62,6 +62,7 @@ final class StageDriver {
   private boolean enter(Stage stage) {
     boolean variant = world.random.nextBoolean();
     return switch (stage) {
+      case REPAIRING -> throw new IllegalArgumentException("a raw volume has no repair");
       case RESTORING -> slowly(variant ? Verb.RESTORE : Verb.IMPORT, stage);
       case STANDBY_APPLYING -> slowly(Verb.STANDBY, stage);
       case STANDBY -> variant ? start(Verb.STANDBY, stage) : switchOver();

@@ -2,8 +2,11 @@ package io.ashlar.node.agent;
 
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
+import io.ashlar.control.v1.VolumeProblem;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,6 +32,7 @@ public final class NodeStatus implements HeartbeatListener {
   private final ClusterFeatureLevel featureLevel;
   private final VolumeProblems problems;
   private volatile Supplier<Map<VolumeId, String>> deadMounts = Map::of;
+  private volatile Supplier<List<VolumeProblem>> mountProblems = List::of;
   private volatile LongSupplier inventoryVersion = () -> 0;
   private volatile boolean started;
   private volatile String notReadyReason = "starting";
@@ -54,6 +58,12 @@ public final class NodeStatus implements HeartbeatListener {
     inventoryVersion = version;
   }
 
+  /** Heartbeats carry these from now on; the supplier must not block. */
+  @Internal
+  public void announceMountProblems(Supplier<List<VolumeProblem>> source) {
+    mountProblems = source;
+  }
+
   /** Why a rollout must wait for this node; empty once it is ready. */
   public Optional<String> notReadyReason() {
     return Optional.of(notReadyReason).filter(reason -> !reason.isEmpty());
@@ -62,7 +72,7 @@ public final class NodeStatus implements HeartbeatListener {
   @Override
   public Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
     boolean sentAfterStart = started;
-    request.addAllProblems(problems.current(deadMounts.get()));
+    request.addAllProblems(problems.current(deadMounts.get())).addAllProblems(mountProblems.get());
     request.setInventoryVersion(inventoryVersion.getAsLong());
     return reply -> {
       featureLevel.raiseTo(FeatureLevel.ofWire(reply.getFeatureLevel()));

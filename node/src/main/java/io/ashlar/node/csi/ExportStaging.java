@@ -24,7 +24,8 @@ record ExportStaging(
     Staging staging,
     Measuring measuring,
     MountMonitor monitor,
-    VolumeTasks tasks)
+    VolumeTasks tasks,
+    MountFailures failures)
     implements ServerMounts {
   @Override
   public long mount(ShareView share, Path path, Map<String, String> secrets) throws IOException {
@@ -46,7 +47,7 @@ record ExportStaging(
     return run(
         volume,
         () -> {
-          staging.stageForExport(request.build());
+          failures.mounting(volume, secrets, () -> staging.stageForExport(request.build()));
           ShareLayout.share(path, volume.value(), share.getSquash());
           monitor.changed(volume);
           return attacher.find(volume).map(AttachedVolume::sizeBytes).orElse(0L);
@@ -91,7 +92,11 @@ record ExportStaging(
             .setVolumePath(path.toString())
             .build();
     try {
-      return OptionalLong.of(run(volume, () -> measuring.expand(request).getCapacityBytes()));
+      return OptionalLong.of(
+          run(
+              volume,
+              () ->
+                  failures.expanding(volume, () -> measuring.expand(request).getCapacityBytes())));
     } catch (RefusedException refused) {
       if (refused.kind() == RefusedException.Kind.WRONG_STATE) {
         return OptionalLong.empty();

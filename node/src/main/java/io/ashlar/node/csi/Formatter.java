@@ -78,9 +78,9 @@ final class Formatter {
 
   private static RefusedException unknownContent(VolumeId volume, String why) {
     return new RefusedException(
-        Kind.WRONG_STATE,
-        "volume %s is not formatted: the record knows of no file system, but %s; use it as a block"
-            + " volume to save what it holds",
+        Kind.WRONG_CONTENT,
+        "volume %s is not formatted: the record knows of no file system, but %s; 'ashlar volume"
+            + " export' saves what it holds",
         volume,
         why);
   }
@@ -97,7 +97,9 @@ final class Formatter {
   private static void requireWritable(VolumeId volume, VolumeUse use) {
     if (use.readerOnly()) {
       throw new RefusedException(
-          Kind.WRONG_STATE, "volume %s has no file system and is to be mounted read-only", volume);
+          Kind.WRONG_CONTENT,
+          "volume %s has no file system and is to be mounted read-only",
+          volume);
     }
   }
 
@@ -125,14 +127,13 @@ final class Formatter {
             .probe(attached.devicePath())
             .orElseThrow(
                 () ->
-                    new RefusedException(
-                        Kind.WRONG_STATE,
-                        "volume %s was formatted, but no file system is found on it; it is not"
-                            + " formatted again",
-                        volume));
+                    RefusedException.corrupt(
+                        volume,
+                        "it was formatted, but no file system is found on it; it is not formatted"
+                            + " again"));
     if (!found.equals(use.kind().type())) {
       throw new RefusedException(
-          Kind.WRONG_STATE, "volume %s holds %s, not %s", volume, found, use.kind().type());
+          Kind.WRONG_CONTENT, "volume %s holds %s, not %s", volume, found, use.kind().type());
     }
   }
 }

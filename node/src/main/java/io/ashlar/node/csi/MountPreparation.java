@@ -10,6 +10,7 @@ import io.ashlar.node.mount.Mounter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Journal replay, repair and growth of an existing file system before it is staged. */
 final class MountPreparation {
@@ -23,15 +24,50 @@ final class MountPreparation {
     this.fileSystems = fileSystems;
   }
 
-  /** XFS needs nothing: it recovers when mounted, and grows afterwards. */
-  void forWriting(VolumeId volume, AttachedVolume attached, FileSystemKind kind)
+  /**
+   * XFS needs nothing: it recovers when mounted, and grows afterwards.
+   *
+   * @return false if an ext4 has stayed smaller than its device
+   */
+  boolean forWriting(VolumeId volume, AttachedVolume attached, FileSystemKind kind)
       throws IOException {
-    if (kind == FileSystemKind.EXT4) {
-      recoverExt4(volume, attached.devicePath());
-      if (fileSystems.ext4().canGrowTo(attached.devicePath(), attached.sizeBytes())) {
-        growExt4(volume, attached.devicePath());
-      }
+    if (kind != FileSystemKind.EXT4) {
+      return true;
     }
+    recoverExt4(volume, attached.devicePath());
+    if (!fileSystems.ext4().canGrowTo(attached.devicePath(), attached.sizeBytes())) {
+      return true;
+    }
+    growExt4(volume, attached.devicePath());
+    return !fileSystems.ext4().isAtGrowthLimit(attached.devicePath(), attached.sizeBytes());
+  }
+
+  /**
+   * Has the kernel replay the journal before a repair. Returns its error if the file system is too
+   * corrupt for that.
+   *
+   * @throws IOException for a cause that can pass, because the repair would discard the journal
+   */
+  Optional<String> tryReplay(VolumeId volume, Path device, FileSystemKind kind) throws IOException {
+    try {
+      replay(volume, device, kind, kind == FileSystemKind.XFS ? List.of("nouuid") : List.of("ro"));
+      return Optional.empty();
+    } catch (CommandException failed) {
+      String error = failed.getMessage();
+      if (failed.timedOut()
+          || failed.busy()
+          || error.contains("No space left")
+          || error.contains("unknown filesystem type")) {
+        throw notReplayed(volume, failed);
+      }
+      return Optional.of(error);
+    }
+  }
+
+  /** Whether a mount or a check has failed because the file system needs a full repair. */
+  static boolean needsRepair(IOException failed) {
+    return Ext4Tools.isBeyondAutomaticRepair(failed)
+        || (failed instanceof CommandException command && isCorruption(command));
   }
 
   /** Afterwards the file system can be mounted from a read-only device. */

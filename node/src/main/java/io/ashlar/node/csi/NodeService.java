@@ -62,6 +62,8 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   private static final List<RPC.Type> HEALTH_CAPABILITIES =
       List.of(RPC.Type.VOLUME_CONDITION, RPC.Type.GET_VOLUME_HEALTH);
 
+  final MountFailures failures = new MountFailures(System::currentTimeMillis);
+
   private final CsiNodeOptions options;
   private final StageRecords records;
   private final Staging staging;
@@ -74,6 +76,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   private final Thread trimmer;
   private final PageCacheService pageCache;
   private final FileSystemStatsService fileSystemStats;
+  private final RepairService repairs;
   private final ServerMounts serverMounts;
   private final FileSystemCheck fileSystemCheck;
   private volatile Optional<Supplier<NodeGetStorageHealthResponse>> storageHealth =
@@ -86,12 +89,13 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     MountInspector inspector = new MountInspector(attacher, mounts);
     this.records = new StageRecords(options.deviceDir());
     this.options = options;
-    this.staging = new Staging(attacher, mounts, mounter, fileSystems, options.fileSystem());
+    this.staging =
+        new Staging(attacher, mounts, mounter, fileSystems, options.fileSystem(), failures);
     this.publishing =
         new Publishing(
             attacher, mounts, mounter, options.fileSystem(), staging, inspector, records);
     this.monitor = new MountMonitor(mounts, inspector, records);
-    this.health = new NodeVolumeHealth(attacher, mounts, monitor, records);
+    this.health = new NodeVolumeHealth(attacher, mounts, monitor, records, failures);
     this.measuring = new Measuring(attacher, mounts, fileSystems, inspector, health);
     this.tasks = new VolumeTasks(options.longestWait(), health::powerLossWait);
     this.sweeper =
@@ -107,7 +111,8 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     this.fileSystemCheck = new FileSystemCheck(attacher, mounts, mounter);
     this.pageCache = new PageCacheService(attacher, mounts, tasks);
     this.fileSystemStats = new FileSystemStatsService(attacher, mounts);
-    this.serverMounts = new ExportStaging(attacher, staging, measuring, monitor, tasks);
+    this.serverMounts = new ExportStaging(attacher, staging, measuring, monitor, tasks, failures);
+    this.repairs = new RepairService(staging, tasks, failures);
     monitor.start();
   }
 
@@ -136,6 +141,12 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   /** For the same server. */
   public BindableService fileSystemStatsService() {
     return fileSystemStats;
+  }
+
+  /** For the same server. */
+  @Internal
+  public BindableService repairService() {
+    return repairs;
   }
 
   /**
@@ -168,24 +179,10 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     }
   }
 
-  private interface MountOperation {
-    void run() throws IOException;
-  }
-
-  /** Runs a stage or a publish, and keeps its outcome for volume health. */
-  private void mounting(String volumeId, MountOperation operation) throws IOException {
+  private void mounting(String volumeId, Map<String, String> secrets, MountFailures.Attempt attempt)
+      throws IOException {
     VolumeId volume = Requests.existing(volumeId);
-    try {
-      operation.run();
-    } catch (IOException | RuntimeException failed) {
-      health.mountFailed(volume, failed);
-      throw failed;
-    }
-    settled(volume);
-  }
-
-  private void settled(VolumeId volume) {
-    health.clearFailure(volume);
+    failures.mounting(volume, secrets, attempt);
     monitor.changed(volume);
   }
 
@@ -201,7 +198,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         NodeStageVolumeResponse.class,
         observer,
         () -> {
-          mounting(request.getVolumeId(), () -> staging.stage(request));
+          mounting(request.getVolumeId(), request.getSecretsMap(), () -> staging.stage(request));
           return NodeStageVolumeResponse.getDefaultInstance();
         });
   }
@@ -218,7 +215,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         observer,
         () -> {
           staging.unstage(request);
-          Requests.volumeId(request.getVolumeId()).ifPresent(this::settled);
+          Requests.volumeId(request.getVolumeId()).ifPresent(monitor::changed);
           return NodeUnstageVolumeResponse.getDefaultInstance();
         });
   }
@@ -235,7 +232,8 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         NodePublishVolumeResponse.class,
         observer,
         () -> {
-          mounting(request.getVolumeId(), () -> publishing.publish(request));
+          mounting(
+              request.getVolumeId(), request.getSecretsMap(), () -> publishing.publish(request));
           return NodePublishVolumeResponse.getDefaultInstance();
         });
   }
@@ -297,7 +295,9 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         request.toBuilder().clearSecrets().build(),
         NodeExpandVolumeResponse.class,
         observer,
-        () -> measuring.expand(request));
+        () ->
+            failures.expanding(
+                Requests.existing(request.getVolumeId()), () -> measuring.expand(request)));
   }
 
   @Override

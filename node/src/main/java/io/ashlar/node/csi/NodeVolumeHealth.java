@@ -9,14 +9,11 @@ import io.ashlar.node.attach.IoStatusSource;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
-import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 
 /**
@@ -24,7 +21,6 @@ import java.util.Set;
  * condition of NodeGetVolumeStats (up to 1.12). Touches no device and needs no controller.
  */
 final class NodeVolumeHealth {
-  private static final int FAILURES_MAX = 1024;
 
   /** Kubernetes accepts 1024 bytes, and a char takes up to three. */
   private static final int MESSAGE_CHARS_MAX = 340;
@@ -35,11 +31,15 @@ final class NodeVolumeHealth {
   private final MountMonitor monitor;
   private final StageRecords records;
 
-  /** Bounded: a stage that failed for good is not followed by an unstage. */
-  private final SequencedMap<VolumeId, String> failures = new LinkedHashMap<>();
+  private final MountFailures failures;
 
   NodeVolumeHealth(
-      VolumeAttacher attacher, NodeMounts mounts, MountMonitor monitor, StageRecords records) {
+      VolumeAttacher attacher,
+      NodeMounts mounts,
+      MountMonitor monitor,
+      StageRecords records,
+      MountFailures failures) {
+    this.failures = failures;
     this.attacher = attacher;
     this.io = attacher instanceof IoStatusSource source ? Optional.of(source) : Optional.empty();
     this.mounts = mounts;
@@ -57,25 +57,6 @@ final class NodeVolumeHealth {
         .flatMap(volume -> io.flatMap(it -> it.powerLossWait(volume)));
   }
 
-  synchronized void mountFailed(VolumeId volume, Exception cause) {
-    if (Status.fromThrowable(cause).getCode() == Status.Code.NOT_FOUND) {
-      failures.remove(volume);
-      return;
-    }
-    failures.putLast(volume, String.valueOf(cause.getMessage()));
-    if (failures.size() > FAILURES_MAX) {
-      failures.pollFirstEntry();
-    }
-  }
-
-  synchronized void clearFailure(VolumeId volume) {
-    failures.remove(volume);
-  }
-
-  private synchronized Optional<String> failure(VolumeId volume) {
-    return Optional.ofNullable(failures.get(volume));
-  }
-
   /**
    * Everything that is wrong with the volume here.
    *
@@ -85,7 +66,7 @@ final class NodeVolumeHealth {
     DeviceState device = attacher.deviceState(volume);
     List<MountEntry> mounted = mounts.all(volume);
     Optional<StageRecords.Stage> stage = records.stage(volume);
-    Optional<String> failure = failure(volume);
+    Optional<String> failure = failures.message(volume);
     boolean staged = stage.isPresent() || !mounted.isEmpty();
     if (device == DeviceState.ABSENT && !staged && failure.isEmpty()) {
       throw new RefusedException(

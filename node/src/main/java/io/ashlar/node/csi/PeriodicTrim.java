@@ -1,9 +1,14 @@
 package io.ashlar.node.csi;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.AttachedVolume;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.ChildProcess;
+import io.ashlar.node.mount.FileSystemKind;
+import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
 import java.io.IOException;
@@ -28,6 +33,11 @@ final class PeriodicTrim implements Runnable {
 
   /** CSI operations on the volume wait for one step at most. */
   private static final long STEP_BYTES = 4L << 30;
+
+  /** Trimming a smaller gap costs less than another process. */
+  private static final long GAP_BYTES_MIN = 1L << 30;
+
+  private record Plan(Set<Range<Long>> ranges) {}
 
   private final VolumeAttacher attacher;
   private final NodeMounts mounts;
@@ -68,20 +78,52 @@ final class PeriodicTrim implements Runnable {
 
   private boolean trim(VolumeId volume) {
     try {
-      for (long offset = 0; !Thread.currentThread().isInterrupted(); offset += STEP_BYTES) {
-        long from = offset;
-        if (!tasks.run(volume.value(), new Object(), Boolean.class, () -> step(volume, from))) {
-          return true;
+      for (Range<Long> range :
+          tasks.run(volume.value(), new Object(), Plan.class, () -> plan(volume)).ranges) {
+        for (long offset = range.lowerEndpoint();
+            offset < range.upperEndpoint();
+            offset += STEP_BYTES) {
+          long from = offset;
+          long length = Math.min(STEP_BYTES, range.upperEndpoint() - offset);
+          if (!tasks.run(
+              volume.value(), new Object(), Boolean.class, () -> step(volume, from, length))) {
+            return true;
+          }
         }
       }
+      return true;
     } catch (IOException | RuntimeException failed) {
       log.warn("event=trim_failed volume={} reason=\"{}\"", volume, failed.getMessage());
     }
     return false;
   }
 
+  /** ext4 would send a discard for each of its groups, also for those that never held data. */
+  private Plan plan(VolumeId volume) throws IOException {
+    Optional<MountEntry> mount = mounts.writableFileSystem(volume);
+    Optional<AttachedVolume> attached = attacher.find(volume);
+    if (mount.isEmpty() || attached.isEmpty()) {
+      return new Plan(Set.of());
+    }
+    RangeSet<Long> ranges =
+        TreeRangeSet.create(List.of(Range.closedOpen(0L, attached.get().sizeBytes())));
+    if (mount.get().fsType().equals(FileSystemKind.EXT4.type())) {
+      attacher.requireAnswer(volume);
+      for (Range<Long> gap :
+          new FileSystems(STEP_TIMEOUT)
+              .ext4()
+              .untouchedRanges(attached.get().devicePath())
+              .asRanges()) {
+        if (gap.upperEndpoint() - gap.lowerEndpoint() >= GAP_BYTES_MIN) {
+          ranges.remove(gap);
+        }
+      }
+    }
+    return new Plan(ranges.asRanges());
+  }
+
   /** Returns whether more may follow. */
-  private boolean step(VolumeId volume, long offset) throws IOException {
+  private boolean step(VolumeId volume, long offset, long length) throws IOException {
     Optional<MountEntry> mount = mounts.writableFileSystem(volume);
     if (mount.isEmpty()
         || offset >= attacher.find(volume).map(AttachedVolume::sizeBytes).orElse(0L)) {
@@ -89,7 +131,7 @@ final class PeriodicTrim implements Runnable {
     }
     attacher.requireAnswer(volume); // on a stalled volume the child could not be killed
     List<String> command =
-        List.of("fstrim", "--offset=" + offset, "--length=" + STEP_BYTES, mount.get().mountPoint());
+        List.of("fstrim", "--offset=" + offset, "--length=" + length, mount.get().mountPoint());
     ChildProcess.Result result = ChildProcess.run(STEP_TIMEOUT, command);
     boolean pastEnd = offset > 0 && result.said().contains("Invalid argument");
     if (!result.isOk() && !pastEnd) {

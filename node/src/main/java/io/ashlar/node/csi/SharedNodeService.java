@@ -1,5 +1,6 @@
 package io.ashlar.node.csi;
 
+import io.ashlar.control.v1.VolumeProblem;
 import io.ashlar.csi.v1.NodeExpandVolumeRequest;
 import io.ashlar.csi.v1.NodeExpandVolumeResponse;
 import io.ashlar.csi.v1.NodeGetCapabilitiesRequest;
@@ -24,12 +25,16 @@ import io.ashlar.csi.v1.NodeUnstageVolumeResponse;
 import io.ashlar.csi.v1.VolumeHealth;
 import io.ashlar.csi.v1.VolumeHealthErrorType;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.node.share.NodeShares;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** CSI Node for shared volumes. Requests for all others go to the {@link NodeService}. */
 public final class SharedNodeService extends NodeGrpc.NodeImplBase implements AutoCloseable {
@@ -39,6 +44,9 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
   private final NodeService single;
   private final NodeShares shares;
   private final SharedMounts mounts;
+
+  /** Apart from those of the server, which may run on this node too. */
+  private final MountFailures failures = new MountFailures(System::currentTimeMillis);
 
   /** Separate queues: a mount that waits for the server must not keep it from starting here. */
   private final VolumeTasks tasks = new VolumeTasks(Duration.ofSeconds(110));
@@ -54,6 +62,13 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
     this.single = single;
     this.shares = shares;
     this.mounts = new SharedMounts(shares, deviceDir);
+  }
+
+  /** What keeps local and shared volumes from mounting or growing here. Never blocks. */
+  @Internal
+  public List<VolumeProblem> mountProblems() {
+    return Stream.concat(single.failures.problems().stream(), failures.problems().stream())
+        .toList();
   }
 
   private boolean isShared(String volumeId) {
@@ -90,7 +105,8 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
         NodeStageVolumeResponse.class,
         observer,
         () -> {
-          mounts.stage(volume, path, request.getVolumeCapability());
+          failures.mounting(
+              volume, Map.of(), () -> mounts.stage(volume, path, request.getVolumeCapability()));
           return NodeStageVolumeResponse.getDefaultInstance();
         });
   }
@@ -111,6 +127,7 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
         observer,
         () -> {
           mounts.unstage(volume, path);
+          failures.unstaged(volume);
           return NodeUnstageVolumeResponse.getDefaultInstance();
         });
   }
@@ -131,7 +148,7 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
         NodePublishVolumeResponse.class,
         observer,
         () -> {
-          mounts.publish(volume, request);
+          failures.mounting(volume, Map.of(), () -> mounts.publish(volume, request));
           return NodePublishVolumeResponse.getDefaultInstance();
         });
   }

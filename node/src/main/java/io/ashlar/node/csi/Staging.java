@@ -4,9 +4,11 @@ import io.ashlar.control.v1.FormatState;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.csi.v1.NodeStageVolumeRequest;
 import io.ashlar.csi.v1.NodeUnstageVolumeRequest;
+import io.ashlar.csi.v1.VolumeCapability.AccessMode;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.AttachedVolume;
 import io.ashlar.node.attach.VolumeAttacher;
+import io.ashlar.node.backup.internal.Fsck;
 import io.ashlar.node.csi.RefusedException.Kind;
 import io.ashlar.node.mount.CommandException;
 import io.ashlar.node.mount.DeviceUsers;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,13 +46,22 @@ final class Staging {
   private final MountInspector inspector;
   private final StageRecords records;
   private final DeviceRevocation devices;
+  private final MountFailures failures;
+  private final StagingSlots slots = new StagingSlots();
+
+  /** Work on a device that nothing has mounted. */
+  interface DeviceTask<T> {
+    T run(Path device) throws IOException;
+  }
 
   Staging(
       VolumeAttacher attacher,
       NodeMounts mounts,
       Mounter mounter,
       FileSystems fileSystems,
-      FileSystemKind defaultKind) {
+      FileSystemKind defaultKind,
+      MountFailures failures) {
+    this.failures = failures;
     this.attacher = attacher;
     this.mounts = mounts;
     this.mounter = mounter;
@@ -64,11 +76,11 @@ final class Staging {
 
   /** Keeps the layout of a shared volume. */
   void stageForExport(NodeStageVolumeRequest request) throws IOException {
-    stage(request, false);
+    slots.run(() -> stage(request, false));
   }
 
   void stage(NodeStageVolumeRequest request) throws IOException {
-    stage(request, true);
+    slots.run(() -> stage(request, true));
   }
 
   private void stage(NodeStageVolumeRequest request, boolean singleNode) throws IOException {
@@ -123,6 +135,49 @@ final class Staging {
     requireDirectory(volume, path);
     stageAttached(volume, view, attached, use, path);
     log.warn("event=mount_repaired volume={} path={}", volume, path);
+  }
+
+  /**
+   * Leaves the volume attached only if it was.
+   *
+   * @param readOnly do not cut a broken file system off from the device
+   */
+  <T> T whileUnmounted(
+      VolumeId volume,
+      FileSystemKind kind,
+      Map<String, String> secrets,
+      boolean readOnly,
+      DeviceTask<T> task)
+      throws IOException {
+    boolean attachedBefore = attacher.find(volume).isPresent();
+    AttachedVolume attached = devices.attach(volume, secrets);
+    T result;
+    try {
+      attacher.requireKernelDevice(volume);
+      if (!readOnly) {
+        VolumeUse use =
+            new VolumeUse(false, kind, List.of(), AccessMode.Mode.SINGLE_NODE_WRITER, false);
+        attached = withoutBrokenFileSystem(volume, attached, use);
+      }
+      if (!mounts.alive(volume).isEmpty()) {
+        throw new RefusedException(Kind.WRONG_STATE, "it is mounted: stop its pods, or unmount it");
+      }
+      result = task.run(attached.devicePath());
+    } catch (IOException | RuntimeException failed) {
+      if (!attachedBefore) {
+        detachAfter(failed, volume);
+      }
+      throw failed;
+    }
+    if (!attachedBefore) {
+      devices.detach(volume);
+    }
+    return result;
+  }
+
+  RepairTools repairTools(VolumeId volume, Consumer<String> output) {
+    return new RepairTools(
+        new Fsck(mounter, mounts.scratch(volume)), preparation, fileSystems, output);
   }
 
   /** Mounting the same device again would only join the broken or leaked file system instance. */
@@ -190,18 +245,36 @@ final class Staging {
     }
     attacher.requireKernelDevice(volume);
     if (!staged) {
-      if (!hasLostOnlyStagingMount(volume, path)) {
-        formatter.prepare(volume, view, attached, use);
-        if (view.getFormat() == FormatState.FORMATTED && !use.readerOnly()) {
-          preparation.forWriting(volume, attached, use.kind());
+      try {
+        if (!hasLostOnlyStagingMount(volume, path)) {
+          prepare(volume, view, attached, use);
         }
+        mountWithReplay(volume, attached, use, path);
+      } catch (IOException failed) {
+        if (MountPreparation.needsRepair(failed)) {
+          throw RefusedException.corrupt(volume, failed.getMessage());
+        }
+        throw failed;
       }
-      mountWithReplay(volume, attached, use, path);
       log.info("staged volume={} fsType={} path={}", volume, use.kind().type(), path);
     }
     // Also if it was mounted before: the call that did it may not have come to this.
     if (use.kind() == FileSystemKind.XFS && !use.readerOnly()) {
       fileSystems.grow(use.kind(), attached.devicePath(), path);
+    }
+  }
+
+  private void prepare(VolumeId volume, VolumeView view, AttachedVolume attached, VolumeUse use)
+      throws IOException {
+    formatter.prepare(volume, view, attached, use);
+    failures.expanded(volume);
+    if (view.getFormat() == FormatState.FORMATTED
+        && !use.readerOnly()
+        && !preparation.forWriting(volume, attached, use.kind())) {
+      failures.notExpanded(
+          volume,
+          "its ext4 has grown as far as it can while unmounted, and the node daemon lacks"
+              + " CAP_SYS_RESOURCE for an online resize");
     }
   }
 
@@ -329,6 +402,7 @@ final class Staging {
     }
     devices.detach(volume);
     records.unstaged(volume);
+    failures.unstaged(volume);
     log.info("unstaged volume={} path={}", volume, path);
   }
 

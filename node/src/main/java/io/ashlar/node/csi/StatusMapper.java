@@ -50,7 +50,7 @@ public final class StatusMapper implements StatusOf {
       case INVALID -> Status.INVALID_ARGUMENT;
       case NOT_FOUND -> Status.NOT_FOUND;
       case CONFLICT -> Status.ALREADY_EXISTS;
-      case WRONG_STATE -> Status.FAILED_PRECONDITION;
+      case WRONG_STATE, CORRUPT, WRONG_CONTENT -> Status.FAILED_PRECONDITION;
       case SIZE -> Status.OUT_OF_RANGE;
       case IN_PROGRESS -> Status.ABORTED;
       case UNREACHABLE -> Status.UNAVAILABLE;

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,11 @@ public final class ChildProcess {
   private static final long DRAIN_MILLIS = 2_000;
   private static final long BUSY_MILLIS = 10_000;
   private static final long BUSY_POLL_MILLIS = 200;
+  private static final Pattern BUSY = Pattern.compile("busy|is in use|apparently in use");
+
+  /** e2fsck and xfs_repair then have the device, and use the same words for inodes and files. */
+  private static final Pattern CHECK_BEGUN = Pattern.compile("Pass 1:|Phase 1 |check forced");
+
   private static final File NULL = new File("/dev/null");
   private static final List<String> DIES_WITH_US = List.of("setpriv", "--pdeathsig", "KILL", "--");
 
@@ -119,10 +125,7 @@ public final class ChildProcess {
 
   private static boolean isBusy(Result result) {
     String said = result.errors() + result.output();
-    return !result.isOk()
-        && (said.contains("busy")
-            || said.contains("is in use")
-            || said.contains("apparently in use"));
+    return !result.isOk() && BUSY.matcher(said).find() && !CHECK_BEGUN.matcher(said).find();
   }
 
   private static void pause(List<String> command) throws IOException {

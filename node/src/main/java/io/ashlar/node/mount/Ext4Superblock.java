@@ -1,8 +1,10 @@
 package io.ashlar.node.mount;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.BitSet;
 import java.util.zip.CRC32C;
 
 /**
@@ -12,6 +14,7 @@ import java.util.zip.CRC32C;
  */
 final class Ext4Superblock {
   static final int BYTES = 1024;
+  static final String INVALID = "the ext4 superblock is invalid";
 
   private static final int BLOCKS_LOW = 0x4;
   private static final int LOG_BLOCK_SIZE = 0x18;
@@ -24,12 +27,18 @@ final class Ext4Superblock {
   private static final int INODE_SIZE = 0x58;
   private static final int INCOMPAT = 0x60;
   private static final int RO_COMPAT = 0x64;
+  private static final int UUID = 0x68;
   private static final int RESERVED_GDT_BLOCKS = 0xce;
   private static final int DESCRIPTOR_SIZE = 0xfe;
+  private static final int FIRST_META_BG = 0x104;
   private static final int BLOCKS_HIGH = 0x150;
   private static final int ERROR_COUNT = 0x194;
   private static final int CHECKSUM = 0x3fc;
 
+  /** In {@code struct ext4_group_desc}. */
+  private static final int GROUP_FLAGS = 0x12;
+
+  private static final int GROUP_BLOCK_UNINIT = 2;
   private static final int STATE_CLEAN = 1;
   private static final int STATE_ERRORS = 2;
   private static final int INCOMPAT_RECOVER = 0x4;
@@ -52,8 +61,7 @@ final class Ext4Superblock {
         || u32(LOG_BLOCK_SIZE) > 6
         || u32(BLOCKS_PER_GROUP) == 0
         || descriptorsPerBlock() == 0) {
-      throw new IOException(
-          "the ext4 superblock is invalid: restore a snapshot, or repair the volume with e2fsck");
+      throw new IOException(INVALID);
     }
   }
 
@@ -94,12 +102,71 @@ final class Ext4Superblock {
         : descriptorBlocks() * descriptorsPerBlock() * u32(BLOCKS_PER_GROUP) * blockBytes();
   }
 
+  long groupBytes() {
+    return u32(BLOCKS_PER_GROUP) * blockBytes();
+  }
+
+  /** The bytes from the device's start that hold this and the contiguous group descriptors. */
+  long descriptorsEnd() {
+    return (1 + Math.ceilDiv(contiguousGroups(), descriptorsPerBlock())) * blockBytes();
+  }
+
+  /** An online resize can add groups whose descriptors lie elsewhere. */
+  private long contiguousGroups() {
+    long groups = Math.ceilDiv(blocks(), u32(BLOCKS_PER_GROUP));
+    if (!has(RO_COMPAT, RO_COMPAT_METADATA_CSUM) || blockBytes() == BYTES) {
+      return 0;
+    }
+    return has(INCOMPAT, INCOMPAT_META_BG)
+        ? Math.min(groups, u32(FIRST_META_BG) * descriptorsPerBlock())
+        : groups;
+  }
+
+  /** The groups in which no block was ever allocated, from the device's first bytes. */
+  BitSet untouchedGroups(InputStream device) throws IOException {
+    BitSet untouched = new BitSet();
+    device.skipNBytes(blockBytes());
+    byte[] descriptor = new byte[(int) (blockBytes() / descriptorsPerBlock())];
+    for (int group = 0; group < contiguousGroups(); group++) {
+      if (device.readNBytes(descriptor, 0, descriptor.length) < descriptor.length) {
+        break;
+      }
+      untouched.set(group, (descriptor[GROUP_FLAGS] & GROUP_BLOCK_UNINIT) != 0);
+    }
+    return untouched;
+  }
+
+  /** The second block group holds the first backup. */
+  boolean hasBackup() {
+    return blocks() > u32(BLOCKS_PER_GROUP);
+  }
+
+  /** Whether this is an intact copy of the other, from after the last mount. */
+  boolean isRecentCopyOf(Ext4Superblock primary) {
+    return !isTorn()
+        && u32(MOUNT_TIME) == primary.u32(MOUNT_TIME)
+        && bytes.slice(UUID, 16).equals(primary.bytes.slice(UUID, 16));
+  }
+
   /** The tools update the superblock field by field, so a kill can leave a stale checksum. */
-  private boolean isTorn() {
+  boolean isTorn() {
+    return has(RO_COMPAT, RO_COMPAT_METADATA_CSUM) && checksum(bytes) != bytes.getInt(CHECKSUM);
+  }
+
+  /** As resize2fs writes it when it begins. */
+  byte[] withErrorFlag() {
+    ByteBuffer copy =
+        ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN).put(0, bytes, 0, BYTES);
+    copy.putShort(STATE, (short) (u16(STATE) | STATE_ERRORS));
+    byte[] content = new byte[BYTES];
+    copy.putInt(CHECKSUM, checksum(copy)).get(0, content);
+    return content;
+  }
+
+  private static int checksum(ByteBuffer superblock) {
     CRC32C crc = new CRC32C();
-    crc.update(bytes.slice(0, CHECKSUM));
-    return has(RO_COMPAT, RO_COMPAT_METADATA_CSUM)
-        && ~(int) crc.getValue() != bytes.getInt(CHECKSUM);
+    crc.update(superblock.slice(0, CHECKSUM));
+    return ~(int) crc.getValue();
   }
 
   /** In use and reserved. */

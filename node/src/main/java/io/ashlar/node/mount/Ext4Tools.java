@@ -1,11 +1,19 @@
 package io.ashlar.node.mount;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import io.ashlar.model.internal.Internal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +23,9 @@ public final class Ext4Tools {
 
   /** e2fsck(8): lower exit codes mean that all errors were corrected. */
   private static final int FSCK_UNCORRECTED = 4;
+
+  private static final int FSCK_USAGE = 16;
+  private static final int BYTES = Ext4Superblock.BYTES;
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
@@ -27,6 +38,81 @@ public final class Ext4Tools {
   /** The kernel grows a mounted ext4 only for a process with CAP_SYS_RESOURCE. */
   public static boolean isOnlineResizeDenied(CommandException failed) {
     return failed.getMessage().contains("Permission denied to resize");
+  }
+
+  /** Whether {@link #check} has met errors that only a full repair corrects. */
+  @Internal
+  public static boolean isBeyondAutomaticRepair(IOException failed) {
+    if (failed instanceof CommandException command) {
+      return command.getMessage().startsWith("'e2fsck ")
+          && !command.busy()
+          && command.exitCode() >= FSCK_UNCORRECTED
+          && command.exitCode() < FSCK_USAGE;
+    }
+    return Ext4Superblock.INVALID.equals(failed.getMessage());
+  }
+
+  /** Whether it could use more of its device, but only an online resize can grow it. */
+  @Internal
+  public boolean isAtGrowthLimit(Path device, long sizeBytes) throws IOException {
+    Ext4Superblock superblock = superblock(device);
+    return superblock.canGrowTo(sizeBytes) && superblock.growthLimitBytes() < sizeBytes;
+  }
+
+  /**
+   * Restores the copy that {@link #grow} has made, if a resize was killed while it wrote the only
+   * superblock. The file system then needs a full check.
+   *
+   * @return whether it did
+   */
+  @Internal
+  public boolean undoTornResize(Path device) throws IOException {
+    byte[] head = head(device);
+    try {
+      Ext4Superblock primary = new Ext4Superblock(Arrays.copyOfRange(head, BYTES, 2 * BYTES));
+      if (!primary.isTorn()
+          || !new Ext4Superblock(Arrays.copyOf(head, BYTES)).isRecentCopyOf(primary)) {
+        return false;
+      }
+    } catch (IOException noCopy) {
+      return false;
+    }
+    copy(device, 0, device, 1);
+    return true;
+  }
+
+  /**
+   * The byte ranges in which the file system has never allocated a block. It may be mounted: the
+   * kernel keeps its descriptors in the device's page cache.
+   */
+  @Internal
+  public RangeSet<Long> untouchedRanges(Path device) throws IOException {
+    Ext4Superblock superblock = superblock(device);
+    List<String> command =
+        List.of(
+            "dd",
+            "if=" + device,
+            "bs=64K",
+            "iflag=count_bytes",
+            "count=" + superblock.descriptorsEnd());
+    AtomicReference<BitSet> groups = new AtomicReference<>(new BitSet());
+    ChildProcess.Result result =
+        ChildProcess.stream(
+            READ_TIMEOUT,
+            command,
+            output -> {
+              groups.set(superblock.untouchedGroups(output));
+              output.transferTo(OutputStream.nullOutputStream());
+            });
+    if (!result.isOk()) {
+      throw ChildProcess.failure(command, result);
+    }
+    RangeSet<Long> ranges = TreeRangeSet.create();
+    long groupBytes = superblock.groupBytes();
+    groups.get().stream()
+        .forEach(
+            group -> ranges.add(Range.closedOpen(group * groupBytes, (group + 1) * groupBytes)));
+    return ranges;
   }
 
   public boolean needsReplay(Path device) throws IOException {
@@ -45,6 +131,7 @@ public final class Ext4Tools {
     }
     if (superblock.showsInterruptedResize(sizeBytes(device))) {
       log.warn("event=interrupted_resize_repair device={}", device);
+      undoTornResize(device);
       fsck("-fy", device);
     } else {
       fsck("-p", device);
@@ -70,6 +157,9 @@ public final class Ext4Tools {
       return;
     }
     List<String> command = List.of("resize2fs", device.toString(), (targetBytes >> 10) + "K");
+    if (!superblock.hasBackup()) {
+      saveSuperblock(device);
+    }
     ChildProcess.Result result = ChildProcess.exclusive(timeout, command);
     if (!result.isOk() && result.errors().contains("'e2fsck -f ")) {
       fsck("-fp", device);
@@ -78,6 +168,39 @@ public final class Ext4Tools {
     if (!result.isOk()) {
       throw ChildProcess.failure(command, result);
     }
+    if (!superblock.hasBackup()) {
+      copy(Path.of("/dev/zero"), 0, device, 0);
+    }
+  }
+
+  /**
+   * Copies it to the unused boot sector, which moves with the volume. The copy has the marks of a
+   * resize in progress, so that a check which is interrupted after its restore is repeated.
+   */
+  void saveSuperblock(Path device) throws IOException {
+    fsck("-fp", device);
+    Path file = Files.createTempFile("superblock", null);
+    try {
+      Files.write(file, superblock(device).withErrorFlag());
+      copy(file, 0, device, 0);
+    } finally {
+      Files.delete(file);
+    }
+  }
+
+  /** One superblock's worth of bytes, between offsets in that unit. */
+  private void copy(Path from, int source, Path to, int target) throws IOException {
+    ChildProcess.require(
+        timeout,
+        List.of(
+            "dd",
+            "if=" + from,
+            "of=" + to,
+            "bs=" + BYTES,
+            "skip=" + source,
+            "seek=" + target,
+            "count=1",
+            "conv=notrunc,fsync"));
   }
 
   private void fsck(String flags, Path device) throws IOException {
@@ -88,7 +211,7 @@ public final class Ext4Tools {
     }
   }
 
-  private static long sizeBytes(Path device) throws IOException {
+  static long sizeBytes(Path device) throws IOException {
     if (Files.isRegularFile(device)) {
       return Files.size(device);
     }
@@ -97,14 +220,18 @@ public final class Ext4Tools {
   }
 
   private static Ext4Superblock superblock(Path device) throws IOException {
-    List<String> command =
-        List.of("dd", "if=" + device, "bs=" + Ext4Superblock.BYTES, "skip=1", "count=1");
+    return new Ext4Superblock(Arrays.copyOfRange(head(device), BYTES, 2 * BYTES));
+  }
+
+  /** The boot sector and the primary superblock. */
+  private static byte[] head(Path device) throws IOException {
+    List<String> command = List.of("dd", "if=" + device, "bs=" + BYTES, "count=2");
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     ChildProcess.Result result =
         ChildProcess.stream(READ_TIMEOUT, command, output -> output.transferTo(content));
     if (!result.isOk()) {
       throw ChildProcess.failure(command, result);
     }
-    return new Ext4Superblock(content.toByteArray());
+    return Arrays.copyOf(content.toByteArray(), 2 * BYTES);
   }
 }

@@ -67,7 +67,7 @@ public final class FileSystems {
   public void make(FileSystemKind kind, Path device, int bytesPerInode) throws IOException {
     requireExclusive(
         switch (kind) {
-          case EXT4 -> MkfsCommands.ext4(device, bytesPerInode);
+          case EXT4 -> MkfsCommands.ext4(device, Ext4Tools.sizeBytes(device), bytesPerInode);
           case XFS ->
               MkfsCommands.xfs(device, ChildProcess.run(QUICK, List.of("mkfs.xfs")).errors());
         });

@@ -15,6 +15,10 @@ final class MkfsCommands {
       "none,has_journal,ext_attr,resize_inode,dir_index,filetype,extent,64bit,flex_bg,"
           + "sparse_super,large_file,huge_file,dir_nlink,extra_isize,metadata_csum";
 
+  private static final long EXT4_GROUP_BYTES = 128 << 20;
+  private static final int FLEX_GROUPS_DEFAULT = 16;
+  private static final int FLEX_GROUPS_MAX = 1024;
+
   private record XfsFeature(String flag, String name, int value) {}
 
   private static final List<XfsFeature> XFS_FEATURES =
@@ -37,7 +41,7 @@ final class MkfsCommands {
   /**
    * @param bytesPerInode 0 for the default of mke2fs.conf
    */
-  static List<String> ext4(Path device, int bytesPerInode) {
+  static List<String> ext4(Path device, long sizeBytes, int bytesPerInode) {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -50,6 +54,12 @@ final class MkfsCommands {
                 EXT4_FEATURES,
                 "-E",
                 "nodiscard,lazy_itable_init=1,lazy_journal_init=1"));
+    // mkfs writes to each flexible group, and every place with data costs a backup two objects.
+    long flexGroups =
+        Math.min(Long.highestOneBit(sizeBytes / EXT4_GROUP_BYTES / 128), FLEX_GROUPS_MAX);
+    if (flexGroups > FLEX_GROUPS_DEFAULT) {
+      command.add("-G" + flexGroups);
+    }
     if (bytesPerInode > 0) {
       command.add("-i" + bytesPerInode);
     }

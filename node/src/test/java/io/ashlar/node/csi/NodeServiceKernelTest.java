@@ -524,7 +524,12 @@ final class NodeServiceKernelTest {
 
   private Staging staging(Mounter mounter, FileSystems tools) {
     return new Staging(
-        attacher, new NodeMounts(attacher.deviceDir()), mounter, tools, FileSystemKind.DEFAULT);
+        attacher,
+        new NodeMounts(attacher.deviceDir()),
+        mounter,
+        tools,
+        FileSystemKind.DEFAULT,
+        new MountFailures(System::currentTimeMillis));
   }
 
   /** The project's default mock maker handles only interfaces. */

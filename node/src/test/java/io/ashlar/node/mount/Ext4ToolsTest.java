@@ -3,7 +3,9 @@ package io.ashlar.node.mount;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.RangeSet;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +34,7 @@ final class Ext4ToolsTest {
 
   private void format(String size) throws IOException {
     sh("truncate -s " + size + " image");
-    ChildProcess.require(TIMEOUT, MkfsCommands.ext4(image(), 0));
+    ChildProcess.require(TIMEOUT, MkfsCommands.ext4(image(), Files.size(image()), 0));
     sh("seq 700000 >data; debugfs -w -R 'write data data' image");
   }
 
@@ -65,6 +67,36 @@ final class Ext4ToolsTest {
         .contains("killed");
   }
 
+  /** The new size still has one block group, so no backup superblock ever exists. */
+  @Test
+  void aResizeIsKilledWhileItWritesTheOnlySuperblock() throws IOException {
+    format("16M");
+    sh("truncate -s 100M image");
+    tools.saveSuperblock(image());
+    sh("cp image before");
+    int nth = 1;
+    for (; resizeIsKilled("write", nth); nth++) {
+      tools.check(image());
+      tools.grow(image());
+      assertIntact(100 << 20);
+    }
+    assertThat(nth).isGreaterThan(5);
+  }
+
+  @Test
+  void aHugeEmptyFileSystemTouchesFewPlaces() throws IOException {
+    format("2T");
+    RangeSet<Long> untouched = tools.untouchedRanges(image());
+    assertThat(untouched.asRanges()).hasSizeBetween(100, 170);
+    assertThat(
+            untouched.asRanges().stream()
+                .mapToLong(it -> it.upperEndpoint() - it.lowerEndpoint())
+                .sum())
+        .isGreaterThan(1950L << 30);
+    long data = Long.parseLong(sh("debugfs -R 'bmap data 0' image").strip());
+    assertThat(untouched.contains(data * 4096)).isFalse();
+  }
+
   @Test
   void otherCorruptionIsLeftToTheOperator() throws IOException {
     format("320M");
@@ -84,6 +116,8 @@ final class Ext4ToolsTest {
     tools.grow(image());
     tools.grow(image());
     assertIntact(16L << 30);
+    assertThat(tools.isAtGrowthLimit(image(), 40L << 30)).isTrue();
+    assertThat(tools.isAtGrowthLimit(image(), 16L << 30)).isFalse();
   }
 
   @ParameterizedTest

@@ -155,6 +155,12 @@ public enum Feature {
   /** A target keeps old tombstones in bundles, and frequent deletions share one sweep. */
   TOMBSTONE_BUNDLES(7),
 
+  /** A volume's record holds the repair of its file system. */
+  FILE_SYSTEM_REPAIRS(7),
+
+  /** A schedule can use the cron spellings of Kubernetes, and name a volume by its claim. */
+  SCHEDULE_SPELLINGS(7),
+
   /** Reserve epochs, and snapshot numbers beyond 23 bits. */
   WIDE_COUNTERS(7),
 

@@ -2,6 +2,7 @@ package io.ashlar.controller.api.internal;
 
 import com.google.common.base.Suppliers;
 import io.ashlar.controller.access.Caller;
+import io.ashlar.controller.access.Role;
 import io.ashlar.controller.access.internal.ClaimRights;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.backup.Backups;
@@ -68,6 +69,10 @@ public final class Scope {
 
   public String user() {
     return caller.user();
+  }
+
+  public boolean isAdmin() {
+    return caller.role().includes(Role.ADMIN);
   }
 
   /** Whether the request rests on rights by namespace instead of a role. */

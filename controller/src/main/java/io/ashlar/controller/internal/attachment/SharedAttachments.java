@@ -13,6 +13,7 @@ import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.Exclusion;
+import io.ashlar.controller.state.internal.FileSystemRepair;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
@@ -96,6 +97,7 @@ public final class SharedAttachments {
     return record.share().isEmpty()
         && RestoreChanges.unfinished(record).isEmpty()
         && !RollbackJob.holds(record)
+        && !FileSystemRepair.holds(record)
         && record.membership().attachment().isPresent();
   }
 

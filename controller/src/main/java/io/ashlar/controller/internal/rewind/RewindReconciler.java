@@ -255,7 +255,7 @@ public final class RewindReconciler {
     if (record.membership().rollback() != 0 || rewind.unsaved().isPresent()) {
       return record.withRewind(rewind.saving("", generation));
     }
-    SnapshotService.requirePossible(record);
+    SnapshotService.requirePossible(record, true);
     long now = cluster.platform().epochMillis();
     if (rewind.group().isPresent()) {
       String group = rewind.group().get().id();

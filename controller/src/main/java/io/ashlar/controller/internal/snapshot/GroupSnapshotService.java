@@ -13,6 +13,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
@@ -255,7 +256,7 @@ public final class GroupSnapshotService {
   }
 
   private VolumeRecord requested(VolumeRecord record, String name, String group) {
-    SnapshotService.requirePossible(record);
+    SnapshotService.requirePossible(record, name.startsWith(BackupRecord.SNAPSHOT_PREFIX));
     return SnapshotChanges.wantedInGroup(
         record,
         SnapshotTerms.memberName(name, record.id()),

@@ -38,7 +38,10 @@ import java.util.stream.Stream;
  */
 public final class SnapshotService {
   /** A volume's record and its membership hold all its snapshots. */
-  private static final int PER_VOLUME_MAX = 1000;
+  public static final int PER_VOLUME_MAX = 1000;
+
+  /** Beyond that limit, so that it stops neither a backup nor a rewind. */
+  private static final int RESERVED_SNAPSHOTS = 24;
 
   private static final int AMBIGUOUS_IDS_SHOWN = 3;
 
@@ -140,7 +143,7 @@ public final class SnapshotService {
     if (record.snapshots().named(name, hidden).isPresent()) {
       return record;
     }
-    requirePossible(record);
+    requirePossible(record, name.startsWith(BackupRecord.SNAPSHOT_PREFIX));
     requireMemory(record, name);
     return SnapshotChanges.wanted(record, name, hidden, "", cluster.platform().epochMillis());
   }
@@ -197,10 +200,11 @@ public final class SnapshotService {
   }
 
   /** Refuses if the volume cannot take another snapshot now. */
-  public static void requirePossible(VolumeRecord record) {
+  public static void requirePossible(VolumeRecord record, boolean mayUseReserve) {
     Exclusion.require(record, Exclusion.Request.SNAPSHOT);
     Counters.requireSnapshotPossible(record);
-    if (record.snapshots().all().size() >= PER_VOLUME_MAX) {
+    if (record.snapshots().all().size()
+        >= PER_VOLUME_MAX + (mayUseReserve ? RESERVED_SNAPSHOTS : 0)) {
       throw new RefusedException(
           Kind.EXHAUSTED,
           "volume %s has %d snapshots, which is the limit: delete some first",

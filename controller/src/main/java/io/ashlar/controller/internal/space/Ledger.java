@@ -390,7 +390,7 @@ public final class Ledger {
     return rules.computeIfAbsent(volume.id(), _ -> PlacementRules.of(volume.spec()));
   }
 
-  SpacePolicy policy() {
+  public SpacePolicy policy() {
     return policy;
   }
 

@@ -177,6 +177,10 @@ public enum FindingCode {
           + " there.",
       "Set the chart value `node.kubeletDir` to the kubelet's root directory.",
       ""),
+  EXPANSION_FAILED(
+      "A volume has grown, but its file system has not.",
+      "Restart the pod. If the finding stays, give the node daemon `CAP_SYS_RESOURCE`.",
+      ""),
   EXPIRY_PAUSED(
       "Nothing expires, because the time is in doubt or the disks hold volumes without a record.",
       "Correct the clocks, or recover or discard those volumes. After a power-off of over a day,"
@@ -186,6 +190,11 @@ public enum FindingCode {
       "An upgrade is not final, so newer features are refused.",
       "`ashlar cluster get` shows what it waits for.",
       "upgrade.md#feature-levels"),
+  FILE_SYSTEM_CORRUPT(
+      "A volume cannot be mounted, because its file system has errors that a mount does not"
+          + " correct.",
+      "Run `ashlar volume repair VOLUME`, or rewind the volume.",
+      "troubleshooting.md#a-file-system-is-corrupt"),
   FILE_SYSTEM_FILLING(
       "A file system fills up in spite of auto-expand.",
       "Read the event `AutoExpandBlocked`. Without one, lower the threshold or raise the step.",
@@ -219,6 +228,11 @@ public enum FindingCode {
       "Requests to Vault are slow, hang or are refused. Attached volumes keep working.",
       "Check that Vault is reachable and unsealed, and that the token or role is valid.",
       "encryption.md#errors"),
+  LIMIT_NEAR(
+      "A volume's snapshots, a node's attachments or replicas, or a pool's provisioned size are"
+          + " near their bound.",
+      "The finding names the bound, and how to stay below it or raise it.",
+      ""),
   LINK_SLOW(
       "Round trips from a node to a peer have taken over 100 ms for 20 seconds.",
       "Check the network between them for congestion and packet loss.",
@@ -257,6 +271,11 @@ public enum FindingCode {
           + " backup, or cannot finish a change of its role.",
       "Fix the cause that `ashlar mirror get` gives.",
       "mirrors.md#when-a-mirror-is-stuck"),
+  MOUNT_FAILED(
+      "A node cannot mount a volume, for example because of its key, its content or its mount"
+          + " options.",
+      "The finding quotes the node's error, and gives the remedy for it.",
+      "troubleshooting.md#a-pod-does-not-start"),
   NODE_MEMORY_LOW(
       "A node's disks and snapshots need over 85% of its heap. Past 100% it takes no new snapshots,"
           + " replicas or disks.",

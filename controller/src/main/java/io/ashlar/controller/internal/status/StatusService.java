@@ -8,6 +8,7 @@ import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.internal.health.VolumeHealth;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.ports.FileSystemUse;
+import io.ashlar.controller.internal.space.Ledger;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeStatus;
@@ -143,6 +144,8 @@ public final class StatusService {
         it -> findings.addAll(new HistoryFindings(cluster, it, records, name).ofVolumes()));
     findings.addAll(ManifestFindings.of(records, name));
     findings.addAll(CounterFindings.of(records, name));
+    findings.addAll(new MountFindings(cluster, name).forTenant(records));
+    LimitFindings.ofSnapshots(records, name).ifPresent(findings::add);
     findings.addAll(new DivergenceFindings(cluster, name).forTenant(records));
     findings.addAll(
         OperationFindings.of(
@@ -333,6 +336,8 @@ public final class StatusService {
         VolumeFindings.of(volumes, nodes.stream().filter(it -> !it.computeOnly()).count() == 1));
     all.addAll(ManifestFindings.of(records, name));
     all.addAll(CounterFindings.of(records, name));
+    all.addAll(new MountFindings(cluster, name).of(records));
+    all.addAll(nearLimits(records, nodes, name));
     all.addAll(new DivergenceFindings(cluster, name).of(records));
     FillingFindings.ofFileSystems(filling.get(), name).ifPresent(all::add);
     FillingFindings.ofFullFileSystems(records, fullFileSystems.get(), name).ifPresent(all::add);
@@ -347,6 +352,20 @@ public final class StatusService {
     all.replaceAll(
         new LastResorts(cluster, backups.map(BackupContext::catalog), explained)::addedTo);
     all.sort(Comparator.comparing(Finding::severity));
+    return all;
+  }
+
+  private List<Finding> nearLimits(
+      List<VolumeRecord> records, List<NodeStatus> nodes, Function<VolumeRecord, String> name) {
+    List<Finding> all = new ArrayList<>();
+    LimitFindings.ofSnapshots(records, name).ifPresent(all::add);
+    for (NodeStatus node : nodes) {
+      List<VolumeRecord> volumes =
+          cluster.volumesOn(node.id()).stream().map(Versioned::value).toList();
+      all.addAll(LimitFindings.ofNode(node.id(), node.record().maxVolumes(), volumes));
+    }
+    Ledger ledger = cluster.space().view().ledger();
+    ledger.accounts().forEach(it -> LimitFindings.ofPool(it, ledger.policy()).ifPresent(all::add));
     return all;
   }
 

@@ -412,7 +412,7 @@ final class VolumeFindings {
   }
 
   /** Operators paste the command, and a CSI name can contain anything. */
-  private static String shellWord(Finding.Subject volume) {
+  static String shellWord(Finding.Subject volume) {
     return volume.name().matches("\\w[-\\w./]*") ? volume.name() : volume.id();
   }
 }

@@ -47,7 +47,8 @@ public final class Exclusion {
     ROLLBACK_DEFERRED,
     REPLACE_WAITING,
     REPLACING,
-    MIGRATING
+    MIGRATING,
+    REPAIRING
   }
 
   /** After WAIT the caller retries; after NO a user has to act or decide. */
@@ -75,6 +76,7 @@ public final class Exclusion {
           REPLACE_WAITING   .      .      .        .      .      NO       NO     NO      NO     NO
           REPLACING         WAIT   .      .        .      WAIT   NO       NO     NO      NO     NO
           MIGRATING         .      .      .        .      .      .        NO     NO      .      .
+          REPAIRING         WAIT   .      .        .      .      NO       NO     NO      NO     NO
           """);
 
   private static Map<Stage, List<Verdict>> parse(String table) {
@@ -105,7 +107,10 @@ public final class Exclusion {
                 .map(it -> it.precedesRollback() ? Stage.REWIND_PREPARING : Stage.REWIND_FINISHING),
             rollbackStage(volume),
             Replacement.unfinished(volume)
-                .map(it -> it.holds(volume) ? Stage.REPLACING : Stage.REPLACE_WAITING))
+                .map(it -> it.holds(volume) ? Stage.REPLACING : Stage.REPLACE_WAITING),
+            FileSystemRepair.isRunning(volume)
+                ? Optional.of(Stage.REPAIRING)
+                : Optional.<Stage>empty())
         .flatMap(Optional::stream)
         .toList();
   }
@@ -173,6 +178,8 @@ public final class Exclusion {
               .formatted(volume.rewind().orElseThrow().snapshotName(), progress);
       case REPLACE_WAITING, REPLACING ->
           "is part of a restore that replaces the data of a claim" + progress;
+      case REPAIRING ->
+          "has a file system repair in progress; repeat 'ashlar volume repair' to follow it";
       case MIGRATING ->
           "has an unfinished migration: finish it with 'kubectl ashlar migrate', or add --rollback";
     };

@@ -36,6 +36,11 @@ public record Fsck(Mounter mounter, Path scratch, Confinement confinement) {
     this(mounter, scratch, Confinement.checker());
   }
 
+  /** With this bounding set, in setpriv's notation. */
+  public Fsck with(String capabilities) {
+    return new Fsck(mounter, scratch, new Confinement(capabilities, confinement.memoryBytes()));
+  }
+
   /** Returns the errors that were found, or empty. */
   public String run(FileSystemKind kind, Path device) throws IOException {
     return switch (kind) {
@@ -45,12 +50,12 @@ public record Fsck(Mounter mounter, Path scratch, Confinement confinement) {
   }
 
   /** Throws unless the checker reached a verdict. */
-  private ChildProcess.Result check(int verdictMax, String... command) throws IOException {
+  public ChildProcess.Result confined(int verdictMax, String... command) throws IOException {
     ChildProcess.Result result = ChildProcess.exclusive(TIMEOUT, confinement.wrap(command));
     if (!result.isOk() && OUT_OF_MEMORY.matcher(result.errors() + result.output()).find()) {
       throw new IOException(
           ("%s needs more than the %d MiB of memory that the node can spare: raise the node"
-                  + " daemon's memory limit, or use the drill 'verify'")
+                  + " daemon's memory limit, or for a drill use 'verify'")
               .formatted(command[0], confinement.memoryBytes() >> 20));
     }
     if (result.exitCode() > verdictMax || Confinement.failedToStart(result.errors())) {
@@ -60,7 +65,8 @@ public record Fsck(Mounter mounter, Path scratch, Confinement confinement) {
   }
 
   private String checkExt4(Path device) throws IOException {
-    ChildProcess.Result result = check(E2FSCK_VERDICT_MAX, "e2fsck", "-f", "-p", device.toString());
+    ChildProcess.Result result =
+        confined(E2FSCK_VERDICT_MAX, "e2fsck", "-f", "-p", device.toString());
     return result.exitCode() < E2FSCK_UNCORRECTED
         ? ""
         : errors("e2fsck", device, result.output() + result.errors());
@@ -77,10 +83,15 @@ public record Fsck(Mounter mounter, Path scratch, Confinement confinement) {
       }
       return errors("mount", device, failed.getMessage());
     }
-    // No prefetching, a small cache, and 4 scan threads instead of 32, to save memory.
-    ChildProcess.Result result =
-        check(1, "xfs_repair", "-n", "-P", "-o", "bhash=1024,phase2_threads=4", device.toString());
+    ChildProcess.Result result = confined(1, xfsRepair("-n", device));
     return result.isOk() ? "" : errors("xfs_repair", device, result.errors() + result.output());
+  }
+
+  /** No prefetching, a small cache, and 4 scan threads instead of 32, to save memory. */
+  public static String[] xfsRepair(String flag, Path device) {
+    return new String[] {
+      "xfs_repair", flag, "-P", "-o", "bhash=1024,phase2_threads=4", device.toString()
+    };
   }
 
   private static String errors(String tool, Path device, String output) {

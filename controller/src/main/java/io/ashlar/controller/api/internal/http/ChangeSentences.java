@@ -29,6 +29,7 @@ final class ChangeSentences {
               "Changed the volume[, to a size of {sizeBytes} bytes][, setting {parameters}][, to"
                   + " roll back to snapshot {rollbackTo}][, promoting its replica on {promote}]["
                   + " without a fence{?userIsGone}]"),
+          entry("POST /volumes/{volume}/repair", "Started to check or repair the file system"),
           entry(
               "POST /volumes/{volume}/verify",
               "Started to verify the replicas[, keeping the one on {keep}]"),

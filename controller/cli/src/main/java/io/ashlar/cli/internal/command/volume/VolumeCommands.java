@@ -42,6 +42,7 @@ import picocli.CommandLine.Option;
       VolumeAcknowledgeFork.class,
       VolumeStopWaiting.class,
       VolumeVerify.class,
+      VolumeRepair.class,
       VolumeAttach.class,
       VolumeDetach.class,
       VolumeMount.class,

@@ -1,0 +1,111 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.space.Account;
+import io.ashlar.controller.internal.space.ByteText;
+import io.ashlar.controller.internal.status.Finding.Severity;
+import io.ashlar.controller.placement.SpacePolicy;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Reports the bounds of docs/reference/limits.md that use is approaching. Pure. */
+final class LimitFindings {
+
+  /** A schedule may keep 900. */
+  private static final int SNAPSHOTS_NEAR = 950;
+
+  /**
+   * What a node's recovery catalog holds. An encrypted replica takes the space of one and a half.
+   */
+  private static final int CATALOG_REPLICAS = 1500;
+
+  private LimitFindings() {}
+
+  static Optional<Finding> ofSnapshots(
+      List<VolumeRecord> records, Function<VolumeRecord, String> name) {
+    List<Finding.Subject> volumes =
+        records.stream()
+            .filter(it -> it.visible() && it.snapshots().all().size() >= SNAPSHOTS_NEAR)
+            .map(it -> new Finding.Subject(it.id().value(), name.apply(it)))
+            .toList();
+    if (volumes.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            Severity.WARNING,
+            FindingCode.LIMIT_NEAR,
+            "%s at least %d snapshots, and the limit is %d."
+                .formatted(
+                    volumes.size() == 1 ? "1 volume has" : volumes.size() + " volumes have",
+                    SNAPSHOTS_NEAR,
+                    SnapshotService.PER_VOLUME_MAX),
+            "Delete snapshots, or let the schedules keep fewer. At the limit only backups, rewinds"
+                + " and repairs take one.",
+            "ashlar snapshot list --volume " + VolumeFindings.shellWord(volumes.getFirst()),
+            volumes,
+            volumes.size()));
+  }
+
+  /**
+   * @param volumes those with a replica or an attachment on the node
+   * @param attachedMax 0 for no limit
+   */
+  static List<Finding> ofNode(NodeId node, int attachedMax, List<VolumeRecord> volumes) {
+    List<Finding> findings = new ArrayList<>();
+    long attached = volumes.stream().filter(it -> it.usedBy(node)).count();
+    if (attachedMax > 0 && attached * 10 >= attachedMax * 9L) {
+      findings.add(
+          new Finding(
+              Severity.INFO,
+              FindingCode.LIMIT_NEAR,
+              "Node %s has %d volumes attached, and its limit is %d."
+                  .formatted(node, attached, attachedMax),
+              "At the limit, pods that need another volume cannot start or fail over there. Raise"
+                  + " node.maxVolumes (--max-volumes), or add a node.",
+              "ashlar node get " + node));
+    }
+    List<VolumeRecord> replicas =
+        volumes.stream().filter(it -> it.membership().memberOn(node).isPresent()).toList();
+    long weight =
+        replicas.size() + replicas.stream().filter(it -> it.key().isPresent()).count() / 2;
+    if (weight * 10 >= CATALOG_REPLICAS * 8L) {
+      findings.add(
+          new Finding(
+              Severity.WARNING,
+              FindingCode.LIMIT_NEAR,
+              "Node %s has %d replicas, and its recovery catalog holds about %d."
+                  .formatted(
+                      node, replicas.size(), CATALOG_REPLICAS * (long) replicas.size() / weight),
+              "Beyond that, new volumes cannot be recovered from its disks if the metadata store is"
+                  + " lost. Add nodes, or delete volumes.",
+              "ashlar node get " + node));
+    }
+    return findings;
+  }
+
+  static Optional<Finding> ofPool(Account account, SpacePolicy policy) {
+    long limit = account.pool().totalBytes() * policy.overProvisioning();
+    long provisioned = account.node().provisionedBytes();
+    if (limit == 0 || provisioned < limit / 10 * 9) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            Severity.INFO,
+            FindingCode.LIMIT_NEAR,
+            "The volumes in the pool of node %s add up to %s, and the limit is %s (%d times its size)."
+                .formatted(
+                    account.id(),
+                    ByteText.of(provisioned),
+                    ByteText.of(limit),
+                    policy.overProvisioning()),
+            "At the limit it takes no new replicas. Add a disk, delete volumes, or raise the"
+                + " controller's --over-provisioning.",
+            "ashlar node get " + account.id().node()));
+  }
+}
