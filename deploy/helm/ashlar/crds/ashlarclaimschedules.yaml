@@ -105,7 +105,7 @@ spec:
               type: object
               x-kubernetes-validations:
                 - message: "cron must be five fields, a macro such as @daily, or an interval such as @every 10m"
-                  rule: "self.cron.matches('^ *(@[a-zA-Z]+|@every [1-9][0-9]*[smh]|[^ @]+( +[^ ]+){4}) *$')"
+                  rule: "self.cron.matches('^ *((CRON_)?TZ=[^ ]* +)?(@[a-zA-Z]+|@every [^ ]+|[^ @]+( +[^ ]+){4}) *$')"
                 - message: skipUnchanged applies only to snapshots that are not of a group
                   rule: '!(has(self.skipUnchanged) && self.skipUnchanged) || !(has(self.target) || (has(self.group) && self.group))'
             status:

@@ -9,6 +9,7 @@ import io.ashlar.controller.internal.schedule.ScheduleLoad;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.Cron;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
@@ -20,12 +21,22 @@ import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.Internal;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Requests about schedules, and which volumes they select. */
 public record Schedules(BackupContext context) {
+
+  /** Those that releases up to 0.6.0 reject. */
+  private static final Pattern NEW_SPELLINGS =
+      Pattern.compile(
+          "(?i)[?+]|TZ=|(^|[\\s,]),|,(\\s|$)|@every"
+              + " (?![1-9][0-9]{0,5}[smh]\\s*$)|/0|^[^@]*[0-9]{3}");
 
   public List<Versioned<ScheduleRecord>> list() {
     return records().cached().all();
@@ -36,9 +47,20 @@ public record Schedules(BackupContext context) {
   }
 
   /** Creates or replaces it. */
-  public Versioned<ScheduleRecord> put(String name, ScheduleSpec spec) {
+  public Versioned<ScheduleRecord> put(String name, ScheduleSpec given) {
     Catalog.requireName("schedule", name);
-    spec.validate();
+    given.validate();
+    Optional<ScheduleSpec> before = records().get(name).map(it -> it.value().spec());
+    boolean sameTimes = before.isPresent() && before.get().cron().equals(given.cron());
+    ScheduleSpec spec = sameTimes ? given : given.withCron(Cron.portable(given.cron()));
+    if (!records().allows(Feature.SCHEDULE_SPELLINGS)
+        && NEW_SPELLINGS.matcher(spec.cron()).find()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "cron '%s' needs cluster feature level %d: use five plain fields, or finish the upgrade",
+          spec.cron(),
+          Feature.SCHEDULE_SPELLINGS.level());
+    }
     if (spec.timeZone().matches("[-+].*") && !records().allows(Feature.TIME_ZONE_OFFSETS)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -51,8 +73,7 @@ public record Schedules(BackupContext context) {
     }
     // A volume that was deleted since it was named must not block other changes, such as a
     // suspension.
-    List<String> named =
-        records().get(name).map(it -> it.value().spec().volumes()).orElse(List.of());
+    List<String> named = before.map(ScheduleSpec::volumes).orElse(List.of());
     List<String> unknown =
         unknown(spec, matching(spec)).stream().filter(it -> !named.contains(it)).toList();
     require(unknown.isEmpty(), "no such volume: %s", unknown);
@@ -153,6 +174,7 @@ public record Schedules(BackupContext context) {
         spec.selectsClaims()
             ? Set.copyOf(context.environment().claimedVolumes(spec.namespace(), spec.selector()))
             : Set.of();
+    Predicate<VolumeRecord> named = named(spec.volumes());
     return context.cluster().volumes().cached().values().stream()
         .filter(it -> it.visible() && !RestoreChanges.isScratch(it))
         .filter(
@@ -162,15 +184,50 @@ public record Schedules(BackupContext context) {
                             .claimMetadata()
                             .filter(ClaimMetadata::servesDataMover)
                             .isEmpty())
-                    || spec.volumes().stream().anyMatch(pattern -> matches(pattern, it)))
+                    || named.test(it))
         .toList();
+  }
+
+  /** A retained volume still records its claim, whose name another may have taken. */
+  private Predicate<VolumeRecord> named(List<String> patterns) {
+    boolean byClaim = records().allows(Feature.SCHEDULE_SPELLINGS);
+    Map<String, Set<VolumeId>> bound = new HashMap<>();
+    return volume -> {
+      if (patterns.stream().anyMatch(it -> matches(it, volume))) {
+        return true;
+      }
+      if (!byClaim || patterns.stream().noneMatch(it -> matchesClaim(it, volume))) {
+        return false;
+      }
+      return context.environment() instanceof StandaloneEnvironment
+          || bound
+              .computeIfAbsent(
+                  volume.spec().claim().orElseThrow().namespace(),
+                  namespace -> Set.copyOf(context.environment().claimedVolumes(namespace, "")))
+              .contains(volume.id());
+    };
+  }
+
+  private static boolean matchesClaim(String pattern, VolumeRecord volume) {
+    if (!pattern.contains("/") || volume.spec().claim().isEmpty()) {
+      return false;
+    }
+    String claim = volume.spec().claim().get().qualifiedName();
+    return pattern.endsWith("*")
+        ? claim.startsWith(pattern.substring(0, pattern.length() - 1))
+            && volume.spec().claimMetadata().filter(ClaimMetadata::temporary).isEmpty()
+        : claim.equals(pattern);
   }
 
   /** The names, other than patterns, that select nothing. */
   @Internal
   public static List<String> unknown(ScheduleSpec spec, List<VolumeRecord> selected) {
     return spec.volumes().stream()
-        .filter(name -> !name.endsWith("*") && selected.stream().noneMatch(it -> matches(name, it)))
+        .filter(
+            name ->
+                !name.endsWith("*")
+                    && selected.stream()
+                        .noneMatch(it -> matches(name, it) || matchesClaim(name, it)))
         .toList();
   }
 

@@ -108,7 +108,7 @@ components:
         target: {type: string, description: "Without one, the schedule takes snapshots."}
         namespace: {type: string, description: "Selects its claims."}
         selector: {type: string, description: "Selects claims by label, as kubectl -l does."}
-        volumes: {type: array, items: {type: string}, description: "Names or ids, instead of claims. A trailing * matches any suffix."}
+        volumes: {type: array, items: {type: string}, description: "Names, ids or NAMESPACE/CLAIM, instead of a namespace or selector. A trailing * matches any suffix."}
         group: {type: boolean, description: "Take all selected volumes at one instant."}
         keep: {type: integer, format: int64, description: "How many to keep of each volume."}
         keepHourly: {type: integer, format: int64, description: "Also keep the newest of each of this many hours."}

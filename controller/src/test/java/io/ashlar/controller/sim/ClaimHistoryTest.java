@@ -12,6 +12,7 @@ import io.ashlar.controller.internal.history.Forks;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.sim.ModelRepositories.Bucket;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleSpec;
@@ -277,6 +278,21 @@ final class ClaimHistoryTest {
         .isEqualTo("@hourly");
     assertThatThrownBy(() -> schedule("@hourly", "mistyped", false, 0, "1h"))
         .hasMessageContaining("no such volume: [mistyped]");
+  }
+
+  @Test
+  void aScheduleNamesAVolumeByItsClaim() {
+    VolumeId volume = claim("db");
+    var _ = claim("other");
+    for (String pattern : List.of("/db", "/d*")) {
+      schedule("@daily", ModelSite.NAMESPACE + pattern, false, 0, "1h");
+      Schedules schedules = new Schedules(site.backups());
+      assertThat(schedules.matching(schedules.get("regular").value().spec()))
+          .extracting(VolumeRecord::id)
+          .containsExactly(volume);
+    }
+    assertThatThrownBy(() -> schedule("@daily", "elsewhere/db", false, 0, "1h"))
+        .hasMessageContaining("no such volume");
   }
 
   @Test

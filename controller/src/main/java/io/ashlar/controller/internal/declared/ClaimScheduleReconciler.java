@@ -7,6 +7,7 @@ import io.ashlar.controller.internal.resource.Declared;
 import io.ashlar.controller.internal.resource.DeclaredResources;
 import io.ashlar.controller.internal.schedule.ClaimScheduleNames;
 import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.backup.Cron;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.store.Records;
@@ -124,10 +125,11 @@ public final class ClaimScheduleReconciler {
 
   private Optional<String> put(
       String name, ScheduleSpec spec, Optional<Versioned<ScheduleRecord>> stored) {
+    List<ScheduleSpec> current = List.of(spec, spec.withCron(Cron.portable(spec.cron())));
     try {
       if (stored
           .map(Versioned::value)
-          .filter(it -> it.spec().equals(spec) && !it.message().startsWith(STOPPED))
+          .filter(it -> current.contains(it.spec()) && !it.message().startsWith(STOPPED))
           .isEmpty()) {
         var _ = schedules.put(name, spec);
       }

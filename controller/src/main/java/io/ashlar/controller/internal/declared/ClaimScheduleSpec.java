@@ -14,7 +14,9 @@ import java.util.Optional;
 
 /** The spec of an {@code AshlarClaimSchedule}: the fields of a schedule that a tenant may set. */
 @ValidationRule(
-    value = "self.cron.matches('^ *(@[a-zA-Z]+|@every [1-9][0-9]*[smh]|[^ @]+( +[^ ]+){4}) *$')",
+    value =
+        "self.cron.matches('^ *((CRON_)?TZ=[^ ]* +)?(@[a-zA-Z]+|@every [^ ]+|[^ @]+( +[^ ]+){4})"
+            + " *$')",
     message = "cron must be five fields, a macro such as @daily, or an interval such as @every 10m")
 @ValidationRule(
     value =

@@ -2,7 +2,7 @@ package io.ashlar.controller.state.backup;
 
 import static io.ashlar.model.Invariants.require;
 
-import java.time.Duration;
+import io.ashlar.model.internal.Internal;
 import java.time.ZoneId;
 import java.util.Locale;
 
@@ -15,16 +15,27 @@ public interface Cron {
   /** The first time strictly after this one. */
   long nextMillis(long afterMillis);
 
-  static Cron parse(String text, String zone) {
+  /**
+   * Rewrites the few day fields that Kubernetes reads differently from crontab(5), so that both
+   * give them Kubernetes' meaning. Stored schedules keep that of crontab(5).
+   */
+  @Internal
+  static String portable(String text) {
+    return CronText.portable(text);
+  }
+
+  /** A {@code CRON_TZ=} or {@code TZ=} prefix overrides the zone. */
+  static Cron parse(String text, String defaultZone) {
+    String zone = CronText.zone(text).orElse(defaultZone);
     require(
         zone.equals("UTC")
             || ZoneId.getAvailableZoneIds().contains(zone)
             || zone.matches("[-+](0[0-9]|1[0-4])(:[0-5][0-9]){1,2}"),
         "unknown time zone '%s'. Examples: Europe/Berlin, +02:00",
         zone);
-    String lower = text.strip().toLowerCase(Locale.ROOT);
-    if (lower.matches("@every [1-9][0-9]{0,5}[smh]")) {
-      long period = Duration.parse("PT" + lower.substring("@every ".length())).toMillis();
+    String lower = CronText.withoutZone(text).toLowerCase(Locale.ROOT);
+    if (lower.startsWith("@every ")) {
+      long period = 1000 * CronText.intervalSeconds(lower.substring("@every ".length()));
       return after -> (after / period + 1) * period;
     }
     return new CronFields(

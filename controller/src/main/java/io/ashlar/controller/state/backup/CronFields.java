@@ -3,6 +3,7 @@ package io.ashlar.controller.state.backup;
 import static io.ashlar.model.Invariants.require;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.base.Splitter;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -18,7 +19,7 @@ import java.util.regex.Pattern;
  */
 final class CronFields implements Cron {
   private static final Pattern TERM =
-      Pattern.compile("(?:\\*|(\\w+)(?:-(\\w+))?)(?:/([1-9][0-9]?))?");
+      Pattern.compile("(?:[*?]|\\+?(\\w+)(?:-\\+?(\\w+))?)(?:/\\+?0*([1-9][0-9]{0,8}))?");
 
   /** February 29 can be eight years away. */
   private static final int YEARS_MAX = 9;
@@ -44,12 +45,16 @@ final class CronFields implements Cron {
     days = field(fields[2], 1, 31, "");
     months = field(fields[3], 1, 12, "jan feb mar apr may jun jul aug sep oct nov dec");
     weekdays = field(fields[4], 0, 7, "sun mon tue wed thu fri sat");
-    eitherDay = !fields[2].startsWith("*") && !fields[4].startsWith("*");
+    eitherDay = isRestricted(fields[2]) && isRestricted(fields[4]);
+  }
+
+  private static boolean isRestricted(String days) {
+    return !days.startsWith("*") && !(days.contains("?") && CronText.hasStar(days));
   }
 
   private BitSet field(String field, int min, int max, String names) {
     BitSet values = new BitSet();
-    for (String term : field.split(",", -1)) {
+    for (String term : Splitter.on(',').omitEmptyStrings().split(field)) {
       Matcher parts = TERM.matcher(term);
       expect(parts.matches(), "cannot parse '" + term + "'");
       int from = parts.group(1) == null ? min : value(parts.group(1), min, names);
@@ -63,11 +68,12 @@ final class CronFields implements Cron {
         values.set(value);
       }
     }
+    expect(!values.isEmpty(), "cannot parse '" + field + "'");
     return values;
   }
 
   private static int value(String word, int min, String names) {
-    return word.matches("[0-9]{1,2}")
+    return word.matches("0*[0-9]{1,2}")
         ? Integer.parseInt(word)
         : min + List.of(names.split(" ")).indexOf(word);
   }

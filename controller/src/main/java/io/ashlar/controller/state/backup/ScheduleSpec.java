@@ -7,6 +7,7 @@ import io.ashlar.controller.state.backup.internal.Drill;
 import io.ashlar.model.Durations;
 import io.ashlar.model.LabelSelector;
 import io.ashlar.model.StoredAs;
+import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -141,6 +142,29 @@ public record ScheduleSpec(
         drillEvery.orElse(1) >= 1 && drillEvery.orElse(1) <= DRILL_EVERY_MAX,
         "drillEvery must be from 1 to %s",
         DRILL_EVERY_MAX);
+  }
+
+  @Internal
+  public ScheduleSpec withCron(String next) {
+    return new ScheduleSpec(
+        next,
+        timeZone,
+        target,
+        namespace,
+        selector,
+        volumes,
+        group,
+        keep,
+        suspend,
+        keepHourly,
+        keepDaily,
+        keepWeekly,
+        keepMonthly,
+        expireDeleted,
+        skipUnchanged,
+        drill,
+        drillEvery,
+        drillKeySecret);
   }
 
   public boolean selectsClaims() {

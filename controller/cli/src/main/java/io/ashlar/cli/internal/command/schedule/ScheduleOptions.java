@@ -42,7 +42,8 @@ final class ScheduleOptions {
   @Option(
       names = "--volume",
       paramLabel = "VOLUME",
-      description = "Select a volume by name or id, or by a prefix and *. Repeatable.")
+      description =
+          "Select a volume by name, id or NAMESPACE/CLAIM, or by a prefix and *. Repeatable.")
   private List<String> volumes;
 
   @Option(names = "--group", description = "Take all selected volumes at one instant.")
