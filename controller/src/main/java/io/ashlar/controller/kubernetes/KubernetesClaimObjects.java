@@ -7,17 +7,21 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.ashlar.internal.labels.ClaimMetadata;
+import io.ashlar.internal.labels.IscsiExports;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
@@ -29,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** {@link ClaimObjects} on the API server. It changes no existing claim. */
 final class KubernetesClaimObjects implements ClaimObjects {
@@ -251,7 +256,35 @@ final class KubernetesClaimObjects implements ClaimObjects {
 
   @Override
   public Users usersOf(VolumeRecord volume) {
-    return call(() -> podsOf(volume).map(it -> it.users(PodOwners.in(client))).orElse(Users.NONE));
+    Users users =
+        call(() -> podsOf(volume).map(it -> it.users(PodOwners.in(client))).orElse(Users.NONE));
+    List<String> obstacles =
+        Stream.concat(users.obstacles().stream(), exportObstacle(volume).stream()).toList();
+    return new Users(users.pods(), users.running(), obstacles, users.notes());
+  }
+
+  /** Also an export that is scaled to zero, because its initiators keep retrying. */
+  @Internal
+  @Override
+  public Optional<String> exportObstacle(VolumeRecord volume) {
+    if (volume.spec().uses().stream().noneMatch(VolumeUse::block)) {
+      return Optional.empty();
+    }
+    return call(() -> claimOf(volume).flatMap(this::exportObstacle));
+  }
+
+  private Optional<String> exportObstacle(ObjectMeta claim) {
+    String name = IscsiExports.objectName(claim.getName());
+    Deployment export =
+        client.apps().deployments().inNamespace(claim.getNamespace()).withName(name).get();
+    if (export == null || !name.equals(export.getMetadata().getLabels().get(IscsiExports.LABEL))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("the claim is exported over iSCSI, and initiators would continue on the changed data: log"
+             + " them out, run 'kubectl -n %s delete deployment %s', and afterwards export it again"
+             + " with 'ashlar volume serve'")
+            .formatted(claim.getNamespace(), name));
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.ashlar.sanity.internal.fixture.TestCluster;
 import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -58,7 +59,7 @@ final class IscsiTargetTest {
           "iSCSIResiduals.Write12Residuals",
           "iSCSIResiduals.Write16Residuals");
 
-  @Nodes(2)
+  @Nodes(value = 2, options = "--disk-size 1G")
   static TestCluster cluster;
 
   private static CsiVolume volume;
@@ -137,15 +138,37 @@ final class IscsiTargetTest {
 
   @Test
   @Order(3)
+  void aFullPoolIsNoMediumError() throws Exception {
+    CsiVolume hog = CsiVolume.create(cluster, "hog", 1L << 30, 1, CsiVolume.BLOCK, Map.of());
+    hog.attach("node1");
+    hog.mount("node1");
+    cluster.exec("node1", "blkdiscard", "--force", volume.target("node1").toString());
+    cluster.exec(
+        Duration.ofMinutes(5),
+        "node1",
+        "sh",
+        "-c",
+        "! dd if=/dev/urandom of=$0 bs=4M oflag=direct",
+        hog.target("node1").toString());
+    assertThat(qemuIo(120, "write -P 1 0 48M")).contains("No space left on device");
+    hog.unmount("node1");
+    hog.detach("node1");
+    hog.delete();
+  }
+
+  private static String qemuIo(int seconds, String command) throws Exception {
+    return client(
+        "timeout %d qemu-io -c '%s' --object secret,id=chap,data=secret-of-test --image-opts"
+            + " driver=iscsi,transport=tcp,user=ashlar,password-secret=chap,initiator-name=%s,portal=%s,target=%s,lun=1;"
+            + " echo exit=$?",
+        seconds, command, INITIATOR, DevCluster.address("node1"), NAME);
+  }
+
+  @Test
+  @Order(4)
   void aFencedTargetDisconnectsInsteadOfServingOrFailingARead() throws Exception {
     volume.detach("node1");
-    String output =
-        client(
-            "timeout 15 qemu-io -c 'read 0 4k' --object secret,id=chap,data=secret-of-test"
-                + " --image-opts"
-                + " driver=iscsi,transport=tcp,user=ashlar,password-secret=chap,initiator-name=%s,portal=%s,target=%s,lun=1;"
-                + " echo exit=$?",
-            INITIATOR, DevCluster.address("node1"), NAME);
+    String output = qemuIo(15, "read 0 4k");
     assertThat(output).contains("exit=124").doesNotContain("read 4096", "read failed");
     assertThat(log).content().contains("is unreadable");
   }

@@ -37,6 +37,14 @@ public interface ClaimObjects {
    */
   boolean deleteIf(VolumeRecord volume, BiPredicate<Map<String, String>, Instant> test);
 
+  /**
+   * Why its content must not be replaced: machines outside the cluster would reconnect to it
+   * unawares. Also one of {@link Users#obstacles}.
+   */
+  default Optional<String> exportObstacle(VolumeRecord volume) {
+    return Optional.empty();
+  }
+
   /** Who uses the volume's claim now. */
   Users usersOf(VolumeRecord volume);
 

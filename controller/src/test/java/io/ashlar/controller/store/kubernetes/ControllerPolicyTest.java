@@ -11,7 +11,13 @@ import io.ashlar.controller.kubernetes.ClusterKeySecret;
 import io.ashlar.controller.kubernetes.KubernetesOrchestrator;
 import io.ashlar.controller.kubernetes.internal.ControllerSpread;
 import io.ashlar.controller.orchestrator.Orchestrator;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.model.Compression;
+import io.ashlar.model.FailureMode;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -24,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -252,6 +259,58 @@ final class ControllerPolicyTest {
               node.getSpec().getTaints().removeIf(it -> it.getKey().endsWith("/not-ready"));
               return node;
             });
+  }
+
+  @Test
+  void anIscsiExportIsAnObstacleEvenWhileItIsScaledToZero() throws Exception {
+    VolumeSpec spec =
+        new VolumeSpec(
+            "ours",
+            1 << 30,
+            0,
+            FailureMode.SOFT,
+            Compression.NONE,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            List.of(new VolumeUse(true, "", "SINGLE_NODE_WRITER")));
+    VolumeRecord volume =
+        VolumeRecord.wanted(
+            new VolumeId("vol-00000000000000000001-00000001"),
+            spec,
+            1,
+            List.of(),
+            Optional.empty());
+    String uid =
+        chart
+            .admin
+            .persistentVolumeClaims()
+            .inNamespace("default")
+            .withName("ours")
+            .get()
+            .getMetadata()
+            .getUid();
+    assertThat(
+            send(
+                chart.admin,
+                "PATCH",
+                "persistentvolumes/ours",
+                "{spec: {claimRef: {uid: '%s'}}}".formatted(uid)))
+        .isEmpty();
+    assertThat(adapters.claimObjects().exportObstacle(volume)).isEmpty();
+
+    chart.create(
+        "default",
+        """
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: iscsi-ours, labels: {ashlar.io/iscsi-target: iscsi-ours}}
+        spec:
+          replicas: 0
+          selector: {matchLabels: {app: target}}
+          template: {metadata: {labels: {app: target}}, spec: {containers: [{name: target, image: ashlar}]}}
+        """);
+    assertThat(adapters.claimObjects().usersOf(volume).obstacles())
+        .anyMatch(it -> it.contains("delete deployment iscsi-ours"));
   }
 
   @Test

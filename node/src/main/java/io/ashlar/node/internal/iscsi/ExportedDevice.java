@@ -54,7 +54,16 @@ final class ExportedDevice {
     }
   }
 
-  /** The last result of {@link #isReadable}. */
+  /** Whether the block that holds this sector can be read. */
+  boolean isReadable(long sector) {
+    try (Arena arena = Arena.ofConfined()) {
+      ByteBuffer buffer = arena.allocate(BLOCK_BYTES, BLOCK_BYTES).asByteBuffer();
+      return FileDescriptorIo.read(fd, buffer, sector * sectorBytes / BLOCK_BYTES * BLOCK_BYTES)
+          == 0;
+    }
+  }
+
+  /** The last result of {@link #isReadable()}. */
   boolean wasUnreadable() {
     return unreadable;
   }

@@ -13,6 +13,7 @@ final class Pdu {
   static final int DATA_OUT = 0x05;
   static final int SCSI_RESPONSE = 0x21;
   static final int TEXT_RESPONSE = 0x24;
+  static final int DATA_IN = 0x25;
 
   private static final int HEADER_BYTES = 48;
   private static final int CHECK_CONDITION = 2;
@@ -67,6 +68,11 @@ final class Pdu {
     return header.slice(32, 16);
   }
 
+  /** What the initiator of a command expects to transfer. */
+  long transferBytes() {
+    return Integer.toUnsignedLong(header.getInt(20));
+  }
+
   /** Whether a response has the status GOOD. */
   boolean isGood() {
     return header.getShort(2) == 0;
@@ -75,6 +81,23 @@ final class Pdu {
   /** Of a response, whose sense data tgt sends in the fixed format; 0 if there is none. */
   int senseKey() {
     return header.get(3) == CHECK_CONDITION && data.length > 4 ? data[4] & 0x0f : 0;
+  }
+
+  /** Replaces the sense key and the additional sense code of a response that has them. */
+  void setSense(int key, int code) {
+    if (data.length >= 16) {
+      ByteBuffer.wrap(data).put(4, (byte) ((data[4] & 0xf0) | key)).putShort(14, (short) code);
+    }
+  }
+
+  /** Of the data of a Data-In PDU, within its command's transfer. */
+  int bufferOffset() {
+    return header.getInt(40);
+  }
+
+  /** Whether a Data-In PDU also ends its command. */
+  boolean hasStatus() {
+    return (header.get(1) & 1) != 0;
   }
 
   /** Clears a response's residual, status and sense data. */

@@ -33,8 +33,8 @@ final class Relay {
   private final Socket target = new Socket(Proxy.NO_PROXY);
   private final ExportedDevice device;
 
-  /** Those in flight, by task tag. */
-  private final Map<Integer, ScsiCommand> discards = new ConcurrentHashMap<>();
+  /** Those in flight whose response may need a correction, by task tag. */
+  private final Map<Integer, ScsiCommand> commands = new ConcurrentHashMap<>();
 
   private boolean loggedIn;
 
@@ -86,18 +86,18 @@ final class Relay {
         LOG.info(
             "event=initiator_connected address={}", initiator.getInetAddress().getHostAddress());
       }
-      discards.remove(pdu.taskTag()); // an aborted command gets no response, and its tag is reused
-      ScsiCommand command = new ScsiCommand(pdu.cdb());
-      if (!command.isSupported(device.sectorBytes())) {
+      commands.remove(pdu.taskTag()); // an aborted command gets no response, and its tag is reused
+      ScsiCommand command = new ScsiCommand(pdu);
+      if (!command.isSupported(device.sectorBytes(), pdu.data())) {
         command.refuse();
-      } else if (command.isDiscard()) {
+      } else if (command.needsFollowUp()) {
         command.addData(pdu.data());
-        discards.put(pdu.taskTag(), command);
+        commands.put(pdu.taskTag(), command);
       }
     } else if (pdu.opcode() == Pdu.DATA_OUT) {
-      ScsiCommand discard = discards.get(pdu.taskTag());
-      if (discard != null) {
-        discard.addData(pdu.data());
+      ScsiCommand command = commands.get(pdu.taskTag());
+      if (command != null) {
+        command.addData(pdu.data());
       }
     }
   }
@@ -107,10 +107,16 @@ final class Relay {
       // tgt knows only its own address. Without one, an initiator keeps that of its discovery.
       String keys = new String(pdu.data(), UTF_8);
       pdu.setData(keys.replaceAll("TargetAddress=[^\0]*\0", "").getBytes(UTF_8));
+    } else if (pdu.opcode() == Pdu.DATA_IN) {
+      ScsiCommand command =
+          pdu.hasStatus() ? commands.remove(pdu.taskTag()) : commands.get(pdu.taskTag());
+      if (command != null) {
+        command.correctData(pdu);
+      }
     } else if (pdu.opcode() == Pdu.SCSI_RESPONSE) {
-      ScsiCommand discard = discards.remove(pdu.taskTag());
-      if (discard != null) {
-        discard.completeDiscard(pdu, device);
+      ScsiCommand command = commands.remove(pdu.taskTag());
+      if (command != null && command.isDiscard()) {
+        command.completeDiscard(pdu, device);
       }
       // An error is final for an initiator, but after a disconnect it retries at the new target.
       boolean failed =
@@ -118,6 +124,9 @@ final class Relay {
               || pdu.senseKey() == ScsiCommand.HARDWARE_ERROR;
       if (failed && !device.isReadable()) {
         throw new IOException("the device is unreadable");
+      }
+      if (command != null) {
+        command.explainFailedWrite(pdu, device);
       }
     }
   }

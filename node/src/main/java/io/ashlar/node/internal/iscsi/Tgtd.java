@@ -64,6 +64,10 @@ final class Tgtd implements AutoCloseable {
     // By default, a write of over 8 KiB would take a second round trip.
     apply("target", "update", tid, "--name=MaxRecvDataSegmentLength", "--value=" + SEGMENT_BYTES);
     apply("target", "update", tid, "--name=FirstBurstLength", "--value=" + SEGMENT_BYTES);
+    // Ends the session of a dead initiator after a minute, and with it a RESERVE that blocks
+    // others.
+    apply("target", "update", tid, "--name=nop_interval", "--value=10");
+    apply("target", "update", tid, "--name=nop_count", "--value=6");
     // An initiator outlives a failover and repeats no acknowledged write, so none may be volatile.
     // Direct I/O keeps a fenced target from serving reads from its page cache.
     apply(

@@ -11,18 +11,20 @@ import io.ashlar.cli.internal.client.ContainerImages;
 import io.ashlar.cli.internal.client.Kubernetes;
 import io.ashlar.cli.internal.client.binding.Document;
 import io.ashlar.cli.internal.client.binding.Urls;
+import io.ashlar.internal.labels.IscsiExports;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * The Kubernetes objects that serve a claim over iSCSI. An existing export keeps its identity and
  * password.
  */
 public final class IscsiExport {
-  public static final String LABEL = "ashlar.io/iscsi-target";
+  public static final String LABEL = IscsiExports.LABEL;
   private static final String SERIAL = "ashlar.io/iscsi-serial";
 
   /** They make 16 characters, the most that Windows accepts. */
@@ -45,8 +47,8 @@ public final class IscsiExport {
     this.api = api;
     this.claim = claim;
     this.options = options;
-    this.name = objectName(claim.name());
-    String uid = servableClaim().at("/metadata/uid").asText();
+    this.name = IscsiExports.objectName(claim.name());
+    requireServable();
     requireUnused();
     if (!options.secret().isEmpty()) {
       objects.remove("secrets");
@@ -60,26 +62,18 @@ public final class IscsiExport {
               .put("namespace", claim.namespace()));
       readExisting(object.getKey());
     }
-    // Not from the claim's name: multipath would take two clusters' disks for one.
+    // Never reused: the data may have been rewound since an earlier export of the claim, whose
+    // initiators must not reconnect.
     this.serial =
         existing("deployments")
             .at("/metadata/annotations")
             .path(SERIAL)
-            .asText(uid.replace("-", ""));
+            .asText(UUID.randomUUID().toString().replace("-", ""));
     if (options.secret().isEmpty()) {
       composeSecret();
     }
     composeNetwork();
     composeDeployment(ashlarNamespace);
-  }
-
-  /** A Service's name is a DNS label, which a claim's need not be. */
-  private static String objectName(String claim) {
-    String name = "iscsi-" + claim;
-    if (name.length() <= 63 && !name.contains(".")) {
-      return name;
-    }
-    return "%.54s-%08x".formatted(name.replace('.', '-'), claim.hashCode());
   }
 
   /** Of all objects, and the value of their {@link #LABEL}. */
@@ -121,7 +115,21 @@ public final class IscsiExport {
     }
   }
 
-  private JsonNode servableClaim() throws Failure, Pending, InterruptedException {
+  /** The address of its load balancer; empty until one is assigned. */
+  public Optional<String> address() throws Failure, Pending, InterruptedException {
+    Optional<JsonNode> service = api.find(collection("services") + "/" + name);
+    return service.map(it -> it.at("/status/loadBalancer/ingress/0/ip").textValue());
+  }
+
+  /** The node whose own address this is, so that it fails with the node, as with k3s's balancer. */
+  public Optional<String> nodeWith(String address) throws Failure, Pending, InterruptedException {
+    return api.list("/api/v1/nodes").stream()
+        .filter(node -> node.at("/status/addresses").findValuesAsText("address").contains(address))
+        .map(ObjectApi::name)
+        .findFirst();
+  }
+
+  private void requireServable() throws Failure, Pending, InterruptedException {
     Optional<JsonNode> found = api.find(claim.path());
     if (found.isEmpty()) {
       throw new Failure(ExitCodes.NOT_FOUND, "there is no claim " + claim);
@@ -145,7 +153,6 @@ public final class IscsiExport {
     if (!driver.equals("csi.ashlar.io")) {
       throw refusal("it belongs to " + driver, "Move it with 'ashlar migrate'.");
     }
-    return found.get();
   }
 
   private void requireUnused() throws Failure, Pending, InterruptedException {
@@ -198,6 +205,11 @@ public final class IscsiExport {
       from.addObject().putObject("podSelector");
     }
     ObjectNode service = objects.withObject("/services/spec").put("type", options.serviceType());
+    service.withObject("/ports/0").put("port", options.port());
+    options
+        .annotations()
+        .forEach(
+            (key, value) -> objects.withObject("/services/metadata/annotations").put(key, value));
     service.putObject("selector").put(LABEL, name);
     if (options.serviceType().equals("LoadBalancer")) {
       service.put("externalTrafficPolicy", "Local"); // keeps the source address for the policy

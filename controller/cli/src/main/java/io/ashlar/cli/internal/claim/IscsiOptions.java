@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.internal.network.NetworkSelector;
 import java.util.List;
+import java.util.Map;
 
 /**
  * How a claim is exported.
@@ -12,14 +13,37 @@ import java.util.List;
  * @param initiators empty for all
  * @param secret the user's own CHAP Secret; empty to generate one
  * @param image empty for that of the node daemons
+ * @param port of the Service
+ * @param annotations of the Service
  */
 public record IscsiOptions(
     String serviceType,
     List<String> sources,
     List<String> initiators,
     String secret,
-    String image) {
+    String image,
+    int port,
+    Map<String, String> annotations) {
+
+  public static final int DEFAULT_PORT = 3260;
+
+  public IscsiOptions(
+      String serviceType,
+      List<String> sources,
+      List<String> initiators,
+      String secret,
+      String image) {
+    this(serviceType, sources, initiators, secret, image, DEFAULT_PORT, Map.of());
+  }
+
   public IscsiOptions {
+    require(port > 0 && port <= 65535, "invalid --port %s: expected 1 to 65535", port);
+    for (String key : annotations.keySet()) {
+      require(
+          key.matches("([-.a-z0-9]{1,253}/)?[-.\\w]{1,63}"),
+          "invalid --annotation '%s': expected a key such as metallb.io/address-pool",
+          key);
+    }
     require(
         serviceType.matches("ClusterIP|NodePort|LoadBalancer"),
         "invalid --type '%s': expected ClusterIP, NodePort or LoadBalancer",

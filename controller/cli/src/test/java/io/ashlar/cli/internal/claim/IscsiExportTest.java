@@ -59,8 +59,10 @@ final class IscsiExportTest {
     JsonNode password = first.manifests().json().findValue("password");
     assertThat(password.binaryValue()).hasSize(16);
     assertThat(export(DEFAULTS).manifests().json().findValue("password")).isNotEqualTo(password);
+    assertThat(export(DEFAULTS).targetName())
+        .as("of a new export")
+        .isNotEqualTo(first.targetName());
     createClaim(CLAIM);
-    assertThat(export(DEFAULTS).targetName()).isNotEqualTo(first.targetName());
 
     first.apply();
     assertThat(export(DEFAULTS).manifests()).isEqualTo(first.manifests());
@@ -85,6 +87,35 @@ final class IscsiExportTest {
     assertThat(list.findValue("loadBalancerSourceRanges")).hasSize(1);
     assertThat(list.findValuesAsText("secretName")).containsExactly("own");
     assertThat(list.findValue("args").toString()).contains("--initiator=iqn.2000-01.example:a");
+  }
+
+  @Test
+  void theServiceTakesAPortAndAnnotationsAndItsAddressIsComparedWithTheNodes() throws Exception {
+    createClaim(CLAIM);
+    IscsiExport export =
+        export(
+            new IscsiOptions(
+                "LoadBalancer",
+                List.of("10.0.0.0/8"),
+                List.of(),
+                "",
+                "ashlar",
+                3261,
+                Map.of("metallb.io/address-pool", "san")));
+    export.apply();
+    ObjectNode service = (ObjectNode) stored.get(CLAIM.collection("services") + "/iscsi-disk");
+    assertThat(service.at("/spec/ports/0/port").asInt()).isEqualTo(3261);
+    assertThat(service.at("/metadata/annotations").path("metallb.io/address-pool").asText())
+        .isEqualTo("san");
+    assertThat(export.address()).isEmpty();
+
+    service.withObject("/status/loadBalancer/ingress/0").put("ip", "10.0.0.7");
+    ObjectNode nodes = ObjectApi.object();
+    nodes.withObject("/items/0/metadata").put("name", "node1");
+    nodes.withObject("/items/0/status/addresses/0").put("address", "10.0.0.7");
+    stored.put("/api/v1/nodes", nodes);
+    assertThat(export.nodeWith(export.address().orElseThrow())).contains("node1");
+    assertThat(export.nodeWith("10.0.0.8")).isEmpty();
   }
 
   @Test

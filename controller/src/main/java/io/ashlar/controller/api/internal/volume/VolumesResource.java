@@ -215,6 +215,11 @@ public final class VolumesResource implements Resource {
                   volumeId, update, Requests.revision(exchange), context.services().deadline()));
     } else if (wanted.promote() == null && !wanted.isOfSpec()) {
       TakenSnapshot to = snapshots.requireRollbackTarget(volumeId, wanted.rollbackTo());
+      Optional<String> export =
+          context.services().claimObjects().flatMap(it -> it.exportObstacle(to.volume()));
+      if (export.isPresent()) {
+        throw new RefusedException(Kind.WRONG_STATE, "%s", export.get());
+      }
       unlessStale(
           exchange, volumeId, () -> rollbacks.rollBack(volumeId, to, Requests.revision(exchange)));
     } else {

@@ -12,8 +12,13 @@ import io.ashlar.cli.internal.claim.RemoteObjects;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.Kubernetes;
 import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.view.Terminal;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,6 +35,9 @@ import picocli.CommandLine.Parameters;
       "Example: ashlar volume serve vms/disk --iscsi --apply"
     })
 final class VolumeServe extends Verb {
+
+  private static final int ADDRESS_WAIT_SECONDS = 10;
+
   @Parameters(paramLabel = "NAMESPACE/CLAIM", description = "A claim with volumeMode Block.")
   private String claim;
 
@@ -72,11 +80,24 @@ final class VolumeServe extends Verb {
       description = "Ashlar's image. Default: that of the node daemons.")
   private String image = "";
 
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "Of the Service. Default: ${DEFAULT-VALUE}.")
+  private int port = IscsiOptions.DEFAULT_PORT;
+
+  @Option(
+      names = "--annotation",
+      paramLabel = "KEY=VALUE",
+      description = "Of the Service, for its load balancer. Repeatable.")
+  private Map<String, String> annotations = new LinkedHashMap<>();
+
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
     ClaimId id = ClaimId.parse(claim);
     require(iscsi, "name the protocol: --iscsi");
-    IscsiOptions options = new IscsiOptions(type, sources, initiators, secret, image);
+    IscsiOptions options =
+        new IscsiOptions(type, sources, initiators, secret, image, port, annotations);
     require(api.kubernetes().isPresent(), "volume serve needs 'kubectl ashlar'");
     Kubernetes kubernetes = api.kubernetes().orElseThrow();
     try {
@@ -86,11 +107,37 @@ final class VolumeServe extends Verb {
         export.apply();
       }
       print(export.manifests(), apply ? summary(id, export) : export.manifests().toYaml());
+      if (apply && type.equals("LoadBalancer")) {
+        warnOfNodeAddress(export);
+      }
     } catch (Pending unavailable) {
       throw new Failure(
           ExitCodes.NO_CONTROLLER,
           "claim %s is not exported: %s".formatted(id, unavailable.getMessage()),
           "The command can be repeated safely.");
+    }
+  }
+
+  private void warnOfNodeAddress(IscsiExport export) throws InterruptedException {
+    out().flush();
+    try {
+      Optional<String> address = export.address();
+      for (int second = 0; address.isEmpty() && second < ADDRESS_WAIT_SECONDS; second++) {
+        Thread.sleep(Duration.ofSeconds(1));
+        address = export.address();
+      }
+      Optional<String> node = address.isEmpty() ? Optional.empty() : export.nodeWith(address.get());
+      if (node.isPresent()) {
+        notes()
+            .println(
+                Terminal.printable(
+                    "Warning: %s is the address of node %s, so initiators cannot follow the target to another node. Use a load balancer with a floating address, such as MetalLB."
+                        .formatted(address.get(), node.get())));
+      }
+    } catch (Failure | Pending unreadable) {
+      notes()
+          .println(
+              "Check that the Service's address is not a node's own: it has to follow the target.");
     }
   }
 
