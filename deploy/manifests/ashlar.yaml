@@ -234,7 +234,7 @@ spec:
               type: object
               x-kubernetes-validations:
                 - message: "cron must be five fields, a macro such as @daily, or an interval such as @every 10m"
-                  rule: "self.cron.matches('^ *(@[a-zA-Z]+|@every [1-9][0-9]*[smh]|[^ @]+( +[^ ]+){4}) *$')"
+                  rule: "self.cron.matches('^ *((CRON_)?TZ=[^ ]* +)?(@[a-zA-Z]+|@every [^ ]+|[^ @]+( +[^ ]+){4}) *$')"
                 - message: skipUnchanged applies only to snapshots that are not of a group
                   rule: '!(has(self.skipUnchanged) && self.skipUnchanged) || !(has(self.target) || (has(self.group) && self.group))'
             status:
@@ -2305,22 +2305,6 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          # A sidecar exits after 30 s without the CSI socket, and the kubelet starts none before this hook ends. The hook also
-          # hides the container's log, so it gives up when the JVM exits, or after four minutes.
-          lifecycle:
-            postStart:
-              exec:
-                command:
-                  - bash
-                  - -c
-                  - |
-                    until [[ -S /csi/csi.sock || ! -e ${jvm:-/} ]] || ((SECONDS > 240)); do
-                      for process in /proc/[0-9]*; do
-                        [[ ! $process/exe -ef /opt/ashlar/jre/bin/java ]] || jvm=${jvm:-$process}
-                      done
-                      sleep 0.2
-                    done
-                    exit 0
           # The launcher brings a daemon back by itself; the kubelet steps in for one that hangs.
           startupProbe:
             httpGet: {path: /healthz, port: http}

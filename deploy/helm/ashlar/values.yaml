@@ -90,6 +90,9 @@ sidecars:
   secretNames: [storageos-api]
   # Longest wait of a sidecar for one CSI call; the work goes on after it.
   timeout: 60s
+  # How long provisioning and attaching pause after a controller is lost. A sidecar that cannot renew its lease for two
+  # thirds of it restarts, so raise it for a slow API server.
+  leaseSeconds: 8
   resources:
     requests: {cpu: 20m, memory: 32Mi}
 

@@ -116,8 +116,9 @@ securityContext:
     - --csi-address=/csi/csi.sock
     - --leader-election
     {{- /* A sidecar that ends does not give its lease up, and a new one waits for that: by default 15 s. */}}
-    - --leader-election-lease-duration=8s
-    - --leader-election-renew-deadline=5s
+    {{- $lease := .root.Values.sidecars.leaseSeconds | default 8 }}
+    - --leader-election-lease-duration={{ int $lease }}s
+    - --leader-election-renew-deadline={{ div (mul $lease 2) 3 }}s
     - --leader-election-retry-period=1s
     - --timeout={{ .root.Values.sidecars.timeout }}
     {{- /* By default up to 5 min, which is how long a claim would wait after a trouble that is over. */}}

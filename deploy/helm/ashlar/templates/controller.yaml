@@ -146,22 +146,6 @@ spec:
             {{- end }}
             - {name: api, containerPort: {{ .Values.controller.api.port }}}
           {{- include "ashlar.unprivileged" . | nindent 10 }}
-          # A sidecar exits after 30 s without the CSI socket, and the kubelet starts none before this hook ends. The hook also
-          # hides the container's log, so it gives up when the JVM exits, or after four minutes.
-          lifecycle:
-            postStart:
-              exec:
-                command:
-                  - bash
-                  - -c
-                  - |
-                    until [[ -S /csi/csi.sock || ! -e ${jvm:-/} ]] || ((SECONDS > 240)); do
-                      for process in /proc/[0-9]*; do
-                        [[ ! $process/exe -ef /opt/ashlar/jre/bin/java ]] || jvm=${jvm:-$process}
-                      done
-                      sleep 0.2
-                    done
-                    exit 0
           # The launcher brings a daemon back by itself; the kubelet steps in for one that hangs.
           startupProbe:
             httpGet: {path: /healthz, port: http}

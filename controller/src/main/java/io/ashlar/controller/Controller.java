@@ -24,6 +24,9 @@ import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.csi.server.CsiServer;
 import io.ashlar.csi.server.IdentityService;
+import io.ashlar.csi.v1.ControllerGrpc;
+import io.ashlar.csi.v1.GroupControllerGrpc;
+import io.ashlar.csi.v1.SnapshotMetadataGrpc;
 import io.ashlar.http.HttpEndpoint;
 import io.ashlar.tls.Tls;
 import io.grpc.BindableService;
@@ -49,9 +52,11 @@ public final class Controller implements AutoCloseable {
   private final Parts parts = new Parts();
   private final AtomicBoolean ready = new AtomicBoolean();
 
+  private final PendingServices csiServices = new PendingServices();
   private ControlServer control;
   private HttpEndpoint http;
   private ApiServer api;
+  private volatile CallObserver csiCalls = CallObserver.NONE;
 
   private Controller() {}
 
@@ -86,6 +91,7 @@ public final class Controller implements AutoCloseable {
   private void open(ControllerConfig config, Platform platform, Optional<Backend> given)
       throws IOException {
     log.info("controller starts version={} config={}", version(), config);
+    CsiServer csi = openCsi(config);
     Backend backend = parts.add(given.isPresent() ? given.get() : backend(config));
     Optional<TrustTasks> security =
         backend.trust().map(it -> parts.add(new TrustTasks(it, backend.store())));
@@ -115,7 +121,7 @@ public final class Controller implements AutoCloseable {
                 () -> plane.metrics.scrape() + plane.backupLoops.scrape(),
                 ready::get,
                 () -> ready.get() ? plane.storeOutage() : Optional.of("starting")));
-    serveCsi(config, plane);
+    serveCsi(csi, plane);
     serveApi(config, backend, plane, reports, trust);
     security.ifPresent(it -> it.start(trust.orElseThrow(), plane, api));
     publishDependencyEvents(plane);
@@ -158,20 +164,34 @@ public final class Controller implements AutoCloseable {
     return services;
   }
 
-  private void serveCsi(ControllerConfig config, ControlPlane plane) throws IOException {
+  /**
+   * A sidecar exits after 30 seconds without the socket, but waits as long as Probe says not ready.
+   */
+  private CsiServer openCsi(ControllerConfig config) throws IOException {
+    CallObserver observer = (method, code, took) -> csiCalls.finished(method, code, took);
     List<BindableService> services =
         List.of(
             new IdentityService(version(), ready::get),
+            csiServices.standIn(ControllerGrpc.getServiceDescriptor()),
+            csiServices.standIn(GroupControllerGrpc.getServiceDescriptor()),
+            csiServices.standIn(SnapshotMetadataGrpc.getServiceDescriptor()));
+    CsiServer csi =
+        parts.add(
+            new CsiServer(
+                config.csiEndpoint(), services, new CallInterceptor(new StatusMapper(), observer)));
+    parts.add(csiServices);
+    return csi.start();
+  }
+
+  private void serveCsi(CsiServer csi, ControlPlane plane) {
+    csiCalls = plane.metrics;
+    // Added again, so that its calls end before the parts that they use.
+    parts.add(csi);
+    csiServices.provide(
+        List.of(
             new ControllerService(plane.services, Optional.of(new CsiBackups(plane.backups))),
             new GroupControllerService(plane.services),
-            new SnapshotMetadataService(plane.services.snapshots()));
-    parts
-        .add(
-            new CsiServer(
-                config.csiEndpoint(),
-                services,
-                new CallInterceptor(new StatusMapper(), plane.metrics)))
-        .start();
+            new SnapshotMetadataService(plane.services.snapshots())));
   }
 
   private void serveApi(

@@ -46,6 +46,7 @@ public final class CsiServer implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final ExecutorService handlers = Executors.newVirtualThreadPerTaskExecutor();
   private Server server;
+  private boolean closed;
 
   public CsiServer(
       CsiEndpoint endpoint, List<BindableService> services, CallInterceptor interceptor) {
@@ -124,6 +125,10 @@ public final class CsiServer implements AutoCloseable {
   /** Finishes the calls in flight, for 30 s at most, and removes the socket. */
   @Override
   public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
     try {
       if (server != null && !server.shutdown().awaitTermination(DRAIN_SECONDS, TimeUnit.SECONDS)) {
         var _ = server.shutdownNow().awaitTermination(1, TimeUnit.SECONDS);
