@@ -1,0 +1,161 @@
+package io.ashlar.sanity.kubernetes;
+
+import static io.ashlar.sanity.internal.checks.ProductFeature.CLONES;
+import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
+import static io.ashlar.sanity.internal.checks.ProductFeature.SPACE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.sanity.internal.checks.Check;
+import io.ashlar.sanity.internal.checks.Check.Need;
+import io.ashlar.sanity.internal.checks.Check.Tier;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
+
+/** Accidents in pools of 385 MiB, each holding every volume. The way out is in the messages. */
+@Check(
+    name = "everyday-accidents",
+    tier = Tier.NIGHTLY,
+    needs = Need.KUBERNETES,
+    covers = {SPACE, MOUNTS, CLONES})
+@NeedsMachines("powers a node off")
+final class EverydayAccidentsTest extends KubernetesScenario {
+
+  private static final String MOUNT = "volumeMounts: [{name: data, mountPath: /data}]";
+  private static final String DEVICE = "volumeDevices: [{name: data, devicePath: /dev/data}]";
+
+  @Test
+  void eachHasAWayOut() throws Exception {
+    installation.install(kube.top(), NO_WARM_UP, "pool.fileSize=1G");
+    start(
+        "db",
+        "256Mi",
+        "labels: {ashlar.io/replicas: '2', ashlar.io/encryption: 'true'}",
+        "",
+        MOUNT);
+    shellIn("deploy/db", "echo precious >/data/file; sync");
+    corruptFileSystem();
+
+    start("hog", "1Gi", "labels: {ashlar.io/replicas: '2'}", "volumeMode: Block,", DEVICE);
+    shellIn("deploy/hog", "dd if=/dev/urandom of=/dev/data bs=1M seek=512 count=210 conv=fsync");
+    resyncAfterADiscard();
+    temporaryClaim();
+    fullPools();
+  }
+
+  private void corruptFileSystem() throws Exception {
+    String daemon =
+        kube.kubectl("get", "pods", "--field-selector=spec.nodeName=worker1", "-o", "name")
+            .lines()
+            .filter(it -> it.startsWith("pod/ashlar-node-"))
+            .findFirst()
+            .orElseThrow();
+    String device = "/dev/ashlar/" + ashlarJson("volume", "get", claim("db")).path("id").asText();
+    shellIn(
+        daemon,
+        "mount -o remount,ro %1$s; dd if=/dev/zero of=%1$s bs=4k seek=1 count=1 oflag=direct conv=fsync"
+            .formatted(device));
+    restart("db");
+    String command = awaitFinding("FileSystemCorrupt").path("command").asText();
+    assertThat(withPlugin("kubectl " + command)).contains("is repaired", "To undo this");
+    awaitData();
+  }
+
+  private void resyncAfterADiscard() throws Exception {
+    kube.machine("poweroff", "worker3");
+    shellIn(
+        "deploy/hog",
+        "blkdiscard /dev/data; dd if=/dev/urandom of=/dev/data bs=1M count=210 conv=fsync");
+    kube.machine("start", "worker3");
+    await("the node is back", () -> isReady("worker3"));
+    await(
+        "the replica catches up",
+        () -> {
+          shellIn("deploy/db", "date >>/data/log; sync /data/log");
+          return ashlarJson("volume", "get", claim("hog")).path("state").asText().equals("Healthy");
+        });
+  }
+
+  /** As Velero's data mover makes it. A copy would not fit. */
+  private void temporaryClaim() throws Exception {
+    start(
+        "upload",
+        "1Gi",
+        "labels: {ashlar.io/replicas: '2'}, ownerReferences: [{apiVersion: velero.io/v2alpha1,"
+            + " kind: DataUpload, name: upload, uid: upload, controller: true}]",
+        "volumeMode: Block, dataSource: {kind: PersistentVolumeClaim, name: hog},",
+        DEVICE);
+    String digest = "head -c 220200960 /dev/data | md5sum";
+    assertThat(shellIn("deploy/upload", digest)).isEqualTo(shellIn("deploy/hog", digest));
+    kube.kubectl("delete", "deploy/upload", "pvc/upload");
+  }
+
+  private void fullPools() throws Exception {
+    shellIn(
+        "deploy/hog",
+        "dd if=/dev/urandom of=/dev/data bs=1M seek=256 count=200 conv=fsync 2>/dev/null >/dev/null"
+            + " &");
+    awaitFinding("OutOfSpace");
+    assertThat(awaitFinding("PoolNearlyFull").path("message").asText()).contains(claim("hog"));
+    restart("db");
+    awaitData();
+    shellIn("deploy/db", "echo precious | dd of=/data/file conv=notrunc,fsync; rm /data/log; sync");
+  }
+
+  private JsonNode awaitFinding(String code) throws Exception {
+    Callable<Optional<JsonNode>> read =
+        () ->
+            new ObjectMapper()
+                .readTree(withPlugin("kubectl ashlar status -o json 2>/dev/null || true"))
+                .path("findings")
+                .valueStream()
+                .filter(it -> it.path("code").asText().equals(code))
+                .findFirst();
+    await("the status reports " + code, () -> read.call().isPresent());
+    return read.call().orElseThrow();
+  }
+
+  private String claim(String name) throws Exception {
+    return kube.namespace() + "/" + name;
+  }
+
+  private void awaitData() throws Exception {
+    await("db has its data", () -> shellIn("deploy/db", "cat /data/file").equals("precious"));
+  }
+
+  /** The volume is unmounted and detached in between. */
+  private void restart(String name) throws Exception {
+    kube.kubectl("scale", "deploy/" + name, "--replicas=0");
+    await(
+        name + " is detached", () -> !ashlarJson("volume", "get", claim(name)).hasNonNull("node"));
+    kube.kubectl("scale", "deploy/" + name, "--replicas=1");
+  }
+
+  private void start(String name, String size, String metadata, String spec, String use)
+      throws Exception {
+    kube.apply(
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: %1$s, %3$s}
+        spec: {%4$s accessModes: [ReadWriteOnce], resources: {requests: {storage: %2$s}}}
+        ---
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: %1$s}
+        spec:
+          selector: {matchLabels: {app: %1$s}}
+          template:
+            metadata: {labels: {app: %1$s}}
+            spec:
+              nodeSelector: {kubernetes.io/hostname: worker1}
+              terminationGracePeriodSeconds: 1
+              containers: [{name: app, image: "busybox:stable", command: [sleep, infinity], %5$s}]
+              volumes: [{name: data, persistentVolumeClaim: {claimName: %1$s}}]
+        """
+            .formatted(name, size, metadata, spec, use));
+    await(name + " runs", () -> shellIn("deploy/" + name, "echo up").equals("up"));
+  }
+}
