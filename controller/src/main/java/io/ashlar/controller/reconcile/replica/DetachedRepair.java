@@ -120,7 +120,7 @@ public final class DetachedRepair {
   private boolean needsCoordinator(VolumeRecord record) {
     return SnapshotChanges.needCoordinator(record)
         || cluster.health().assess(record).repairable()
-        || keepsClonesWaiting(record)
+        || hasUnfinishedJoin(record)
         || canBeCompared(record)
         || record.membership().members().stream()
             .anyMatch(member -> member.leaving() && member.inSync() && record.canSpareLeaving())
@@ -141,13 +141,15 @@ public final class DetachedRepair {
         && cluster.health().areAllIntact(record);
   }
 
-  /** Linked clones cannot read a replica that has joined until a coordinator has told it so. */
-  private boolean keepsClonesWaiting(VolumeRecord record) {
+  /**
+   * A replica that has joined is incomplete until a coordinator has told it so. Linked clones
+   * cannot read it, and a drain cannot rely on it.
+   */
+  private boolean hasUnfinishedJoin(VolumeRecord record) {
     return record.membership().members().stream()
-            .filter(cluster.health()::isIntact)
-            .flatMap(member -> cluster.nodes().observations().replica(member, record.id()).stream())
-            .anyMatch(ObservedReplica::incomplete)
-        && cluster.cloneSources().linkedTo(record.id()).findAny().isPresent();
+        .filter(cluster.health()::isIntact)
+        .flatMap(member -> cluster.nodes().observations().replica(member, record.id()).stream())
+        .anyMatch(ObservedReplica::incomplete);
   }
 
   public Step step(VolumeRecord record) {
