@@ -17,6 +17,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -114,13 +117,22 @@ record VaultClient(URI root, Optional<String> namespace, Optional<String> author
     HttpClient.Builder builder =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
     authorities.map(VaultClient::trusting).ifPresent(builder::sslContext);
-    try (HttpClient client = builder.build()) {
-      return client.send(request, HttpResponse.BodyHandlers.ofString());
-    } catch (IOException failed) {
-      throw new KeyException(Kind.UNREACHABLE, "Vault at %s: %s", request.uri(), failed);
+    HttpClient client = builder.build();
+    try {
+      // The request's own timeout ends with the headers, and the body can go silent too.
+      return client
+          .sendAsync(request, HttpResponse.BodyHandlers.ofString())
+          .get(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException failed) {
+      throw new KeyException(Kind.UNREACHABLE, "Vault at %s: %s", request.uri(), failed.getCause());
+    } catch (TimeoutException silent) {
+      throw new KeyException(
+          Kind.UNREACHABLE, "Vault at %s did not finish its response", request.uri());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new KeyException(Kind.UNREACHABLE, "interrupted while Vault was asked");
+    } finally {
+      client.shutdownNow();
     }
   }
 
