@@ -80,7 +80,7 @@ final class PrePullMain {
   }
 
   private static String describe(Pod pod) {
-    return "pod %s on node %s does not have the image yet"
+    return "pod %s on node %s is still pulling the image, or recording its start-up cache"
         .formatted(
             pod.getMetadata().getName(),
             Objects.requireNonNullElse(pod.getSpec().getNodeName(), "(not scheduled)"));

@@ -12,8 +12,14 @@ import java.util.Optional;
  *
  * @param provisionedBytes sum of the sizes of the volumes it holds copies of
  * @param copies number of those
+ * @param queuedBytes what rebuilds and moves under way have yet to copy to it
  */
-public record Candidate(NodeStatus node, long provisionedBytes, int copies) {
+public record Candidate(
+    NodeStatus node, long provisionedBytes, int copies, @Internal long queuedBytes) {
+  public Candidate(NodeStatus node, long provisionedBytes, int copies) {
+    this(node, provisionedBytes, copies, 0);
+  }
+
   public NodeId id() {
     return node.id();
   }

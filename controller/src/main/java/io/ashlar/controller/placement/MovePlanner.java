@@ -25,9 +25,10 @@ import java.util.stream.Stream;
  * Pure.
  *
  * <p>Every move lowers one of (rule violations, replicas in another class, data in nearly full
- * pools, volumes without their local replica, replica pairs that share a node or a domain, sum of
- * squared replica counts of the nodes) and raises none before it, so moves converge. The single
- * replicas of an application's members count as replicas of one volume.
+ * pools, volumes without their local replica, replica pairs that share a node or a domain, replicas
+ * beside the only API server, sum of squared replica counts of the nodes) and raises none before
+ * it, so moves converge. The single replicas of an application's members count as replicas of one
+ * volume.
  */
 public final class MovePlanner {
   /** Nodes are balanced while their replica counts differ by less than either threshold. */
@@ -41,6 +42,7 @@ public final class MovePlanner {
   private final Placement placement;
   private final Map<NodeId, Candidate> nodes = new HashMap<>();
   private final Function<NodeId, Duration> stableFor;
+  private final Optional<NodeId> soleApiServer;
   private Function<VolumeRecord, List<VolumeRecord>> siblings = _ -> List.of();
 
   /**
@@ -63,6 +65,7 @@ public final class MovePlanner {
       Placement placement, List<Candidate> candidates, Function<NodeId, Duration> stableFor) {
     this.placement = placement;
     this.stableFor = stableFor;
+    this.soleApiServer = SoleApiServer.among(candidates);
     candidates.forEach(it -> nodes.put(it.id(), it));
   }
 
@@ -181,6 +184,7 @@ public final class MovePlanner {
             Comparator.comparing(Option::changesNode)
                 .thenComparingLong(Option::crowding)
                 .thenComparing(it -> !taken.isEmpty() && !volume.usedBy(it.to().id()))
+                .thenComparing(it -> isSoleApiServer(it.to()))
                 .thenComparingInt(it -> -it.loadGap())
                 .thenComparing(it -> it.from().id())
                 .thenComparing(it -> it.to().id()))
@@ -256,18 +260,39 @@ public final class MovePlanner {
     };
   }
 
-  private static boolean improves(VolumeRecord volume, Option option, Reason reason) {
+  private boolean improves(VolumeRecord volume, Option option, Reason reason) {
     return switch (reason) {
       case RULES, CLASS -> true;
       case SPACE -> option.crowding() <= 0 || volume.spec().copies() == 1;
-      case LOCALITY -> volume.attachedTo(option.to().id()) && option.crowding() <= 0;
-      case SPREAD -> option.crowding() < 0;
-      case LOAD ->
-          option.crowding() <= 0
-              && option.loadGap() >= LOAD_GAP_MIN
-              && option.loadGap() * 100 >= option.from().copies() * LOAD_GAP_PERCENT
-              && freeShare(option.to()) >= freeShare(option.from());
+      case LOCALITY -> volume.attachedTo(option.to().id()) && allowsLocality(volume, option);
+      case SPREAD ->
+          // Otherwise a member that follows its pod would leave its domain at each restart.
+          option.crowding()
+              < (followsPod(volume) && volume.spec().copies() == 1 ? -SHARED_NODE / 2 : 0);
+      case LOAD -> option.crowding() <= 0 && balances(volume, option);
     };
+  }
+
+  /** A member follows its pod into another member's domain, but not onto its node. */
+  private static boolean allowsLocality(VolumeRecord volume, Option option) {
+    return option.crowding() <= (volume.spec().copies() == 1 ? SHARED_NODE / 2 : 0);
+  }
+
+  private boolean balances(VolumeRecord volume, Option option) {
+    if (isSoleApiServer(option.to())) {
+      return false;
+    }
+    // The pod of a detached volume may return to that node.
+    if (isSoleApiServer(option.from()) && volume.membership().attachment().isPresent()) {
+      return true;
+    }
+    return option.loadGap() >= LOAD_GAP_MIN
+        && option.loadGap() * 100 >= option.from().copies() * LOAD_GAP_PERCENT
+        && freeShare(option.to()) >= freeShare(option.from());
+  }
+
+  private boolean isSoleApiServer(Candidate node) {
+    return soleApiServer.isPresent() && soleApiServer.get().equals(node.id());
   }
 
   private static double freeShare(Candidate node) {

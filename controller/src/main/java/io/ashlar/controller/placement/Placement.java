@@ -176,9 +176,12 @@ public final class Placement {
             holder -> copiesInZone.merge(request.rules().domain(holder.node()), 1, Integer::sum));
     List<Candidate> rest = new ArrayList<>(passed);
     List<Chosen> chosen = new ArrayList<>();
+    NodeId server = SoleApiServer.among(all).orElse(null);
     while (chosen.size() < request.copies() && !rest.isEmpty()) {
-      boolean first = chosen.isEmpty() && request.holders().isEmpty();
-      Candidate best = rest.stream().min(order(request, copiesInZone, first)).orElseThrow();
+      // The holders of a first replica are the other members of its application.
+      boolean first =
+          chosen.isEmpty() && (request.holders().isEmpty() || !request.preferred().isEmpty());
+      Candidate best = rest.stream().min(order(request, copiesInZone, first, server)).orElseThrow();
       rest.remove(best);
       copiesInZone.merge(request.rules().domain(best.node()), 1, Integer::sum);
       chosen.add(new Chosen(best.id(), best.pool().orElseThrow().name()));
@@ -187,11 +190,14 @@ public final class Placement {
   }
 
   /**
-   * Best first: local to the consumer, another domain, not filling, fewer replicas, more free
-   * space, name. A sole replica takes a possible stand-in pool only if there is no other.
+   * Best first: local to the consumer, another domain, not filling, not the only API server, fewer
+   * gibibytes queued for it, fewer replicas, more free space, name. A sole replica takes a possible
+   * stand-in pool only if there is no other.
+   *
+   * @param server null unless one node runs the only API server
    */
   private static Comparator<Candidate> order(
-      PlacementRequest request, Map<String, Integer> copiesInZone, boolean first) {
+      PlacementRequest request, Map<String, Integer> copiesInZone, boolean first, NodeId server) {
     Comparator<Candidate> local =
         Comparator.comparingInt(candidate -> first ? preference(request, candidate) : 0);
     Comparator<Candidate> filling =
@@ -203,6 +209,8 @@ public final class Placement {
             candidate -> copiesInZone.getOrDefault(request.rules().domain(candidate.node()), 0))
         .thenComparing(it -> it.node().mayHaveStandInPool())
         .thenComparing(filling)
+        .thenComparing(it -> it.id().equals(server))
+        .thenComparingLong(it -> it.queuedBytes() >> 30)
         .thenComparingInt(Candidate::copies)
         .thenComparing(
             Comparator.comparingLong(

@@ -10,6 +10,7 @@ import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.restore.RestoreOverClaim;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.space.Siblings;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
@@ -22,6 +23,7 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -245,11 +247,15 @@ final class Application {
   }
 
   private void followPod(String claim, VolumeRecord volume) {
+    // Their names make the single replicas of this application members, which stay apart.
+    List<NodeId> taken =
+        Siblings.nodesOf(
+            new Siblings(world.controllers.any().cluster().volumes().cached()).of(volume));
     for (ModelWorkloads.Pod pod : site.workloads.pods) {
       if (pod.claims.contains(claim)) {
         pod.pinned =
             world.nodes.values().stream()
-                .filter(it -> it.up && it.of(volume.id()).isEmpty())
+                .filter(it -> it.up && it.of(volume.id()).isEmpty() && !taken.contains(it.id))
                 .min(Comparator.comparingLong(ModelNode::usedBytes));
       }
     }
@@ -337,7 +343,9 @@ final class Application {
     boolean discardsClone =
         operation.kind() == Operation.Kind.CLONE && operation.status().cancellable();
     boolean discardsStandby =
-        operation.kind() == Operation.Kind.RESTORE && force && operation.forcedLoss().isPresent();
+        operation.kind() == Operation.Kind.RESTORE
+            && operation.status().phase().equals("standby")
+            && (force || operation.status().cancellable()); // the latter has applied no backup yet
     if (discardsClone || discardsStandby) {
       world.truth(new VolumeId(operation.volumes().getFirst().id())).wanted = false;
     }

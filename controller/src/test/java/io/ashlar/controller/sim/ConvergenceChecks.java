@@ -5,6 +5,7 @@ import io.ashlar.controller.SimController;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.internal.DiskClass;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,53 @@ final class ConvergenceChecks {
           controller.cluster().isSure(record.get()),
           findings.getOrDefault(claim.volume.id.value(), Set.of()));
     }
+    checkMembers(controller, findings);
+  }
+
+  /** Two members share a node only if one of them cannot leave it, and a finding says so. */
+  private void checkMembers(SimController controller, Map<String, Set<String>> findings) {
+    List<ModelReplica> members = new ArrayList<>();
+    for (ModelClaim claim : world.claims) {
+      VolumeRecord record = world.record(claim.name).orElseThrow();
+      if (claim.member && record.visible() && record.spec().copies() == 1) {
+        members.addAll(claim.volume.replicas);
+        if (!controller.cluster().isSure(record)
+            || controller.cluster().health().of(record).abnormal()) {
+          return; // it needs an operator first
+        }
+      }
+    }
+    for (ModelReplica member : members) {
+      List<ModelReplica> together = members.stream().filter(it -> it.node == member.node).toList();
+      world.count(together.size() > 1 ? "members_together" : "members_apart");
+      if (together.size() > 1) {
+        Supplier<String> state = () -> "%s; nodes %s".formatted(members, world.nodes.values());
+        require(
+            findings.getOrDefault(member.volume.id.value(), Set.of()).contains("MembersShareNode"),
+            "no finding says that members share a node",
+            state);
+        for (ModelNode other : world.nodes.values()) {
+          require(
+              members.stream().anyMatch(it -> it.node == other)
+                  || !together.stream().allMatch(it -> takesMove(other, it)),
+              "members do not part",
+              state);
+        }
+      }
+    }
+  }
+
+  /** Moves that no rule demands leave a quarter of a pool free. */
+  private boolean takesMove(ModelNode node, ModelReplica replica) {
+    String diskClass =
+        world.records().stream()
+            .filter(it -> it.id().equals(replica.volume.id))
+            .findAny()
+            .orElseThrow()
+            .spec()
+            .diskClass();
+    ModelPool pool = node.pools.get(diskClass);
+    return pool != null && fits(node, diskClass, replica.bytes() + pool.capacityBytes / 4);
   }
 
   private void check(

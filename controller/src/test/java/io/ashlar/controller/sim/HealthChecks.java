@@ -140,7 +140,10 @@ final class HealthChecks {
   private boolean isObservable(NodeId id) {
     ModelNode node = world.nodes.get(id);
     return node == null
-        ? world.kubernetes.poolClaims.filter(it -> it.keepsDiskOf(id)).isEmpty()
+        // Without any Node, they cannot tell a deletion from a Kubernetes that only stores
+        // metadata.
+        ? !world.nodes.isEmpty()
+            && world.kubernetes.poolClaims.filter(it -> it.keepsDiskOf(id)).isEmpty()
         : node.up;
   }
 

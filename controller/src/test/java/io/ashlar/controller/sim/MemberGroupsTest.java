@@ -6,6 +6,7 @@ import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.MemberGroup;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,33 @@ final class MemberGroupsTest {
       world.claims.forEach(it -> it.podNode = it.volume.replicas.getFirst().node);
       run.timeline.runUntilCalm();
     }
+  }
+
+  @Test
+  void newMembersTakeAnotherNodeAndZoneEvenIfThoseHoldMore() {
+    run = new ClusterRun(1, Preset.PLACEMENT);
+    world = run.world;
+    ModelNode crowded = world.addNode("far", 100L << 30);
+    run.timeline.runUntilCalm();
+    for (int index = 0; index < 3; index++) {
+      world.claims.add(new ModelClaim(world, "other" + index, 1L << 30, 0, "soft"));
+    }
+    run.timeline.note("user_creates", "others");
+    run.timeline.run(Duration.ofMinutes(1));
+    world.addNode("near", 100L << 30);
+    world.addNode("near", 100L << 30);
+    run.timeline.note("nodes_added", "");
+    run.timeline.run(Duration.ofMinutes(1));
+    List<ModelNode> homes = new ArrayList<>();
+    for (int index = 0; index < 3; index++) {
+      ModelClaim claim = new ModelClaim(world, "zk" + index, 1L << 30, 0, "soft");
+      claim.member = true;
+      world.claims.add(claim);
+      run.timeline.note("user_creates", claim.name);
+      assertThat(run.timeline.runUntil(Duration.ofMinutes(1), () -> claim.volume != null)).isTrue();
+      homes.add(claim.volume.replicas.getFirst().node);
+    }
+    assertThat(homes).doesNotHaveDuplicates().element(1).isSameAs(crowded);
   }
 
   @Test

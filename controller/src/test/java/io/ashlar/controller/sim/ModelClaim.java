@@ -8,6 +8,7 @@ import io.ashlar.model.FailureMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -31,6 +32,9 @@ final class ModelClaim {
 
   /** Whether its snapshots are deleted when it goes to the trash, as with a namespace. */
   boolean dropsSnapshots;
+
+  /** Whether it is a member of the cluster's one application that replicates itself. */
+  boolean member;
 
   /** Null until it is provisioned. */
   Truth volume;
@@ -113,7 +117,13 @@ final class ModelClaim {
                   .controllers
                   .any()
                   .client()
-                  .create(name, sizeBytes, replicas, failureMode, keepDeleted));
+                  .create(
+                      name,
+                      sizeBytes,
+                      replicas,
+                      failureMode,
+                      keepDeleted,
+                      member ? Map.of("ashlar.io/member-group", "zk") : Map.of()));
       volume.growthBytes = (long) (sizeBytes * world.random.nextDouble());
       world.count("claims");
     } catch (RefusedException refused) {

@@ -35,6 +35,7 @@ final class ModelControllers {
   private final World world;
   private final List<Slot> slots = new ArrayList<>();
   private Slot leader;
+  private long leasedUntilNanos = Long.MIN_VALUE;
 
   private static final class Slot {
     final String name;
@@ -95,7 +96,10 @@ final class ModelControllers {
         slots.stream()
             .filter(slot -> slot.controller != null && slot.candidate != null && slot.leadsFor == 0)
             .toList();
-    if (leader == null && !world.store.down && !candidates.isEmpty()) {
+    if (leader == null
+        && !world.store.down
+        && !candidates.isEmpty()
+        && world.loop.now() >= leasedUntilNanos) {
       leader = world.pick(candidates);
       leader.leadsFor = 1;
       leader.candidate.elected();
@@ -156,6 +160,12 @@ final class ModelControllers {
       slot.leadsFor = 0;
       leader = leader == slot ? null : leader;
     }
+  }
+
+  /** The others cannot be elected until its lease has expired. */
+  void killLeader(Duration lease) {
+    kill(slots.indexOf(leader));
+    leasedUntilNanos = world.loop.now() + lease.toNanos();
   }
 
   void killAll() {

@@ -18,6 +18,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,8 @@ final class ModelKubernetes
   final Map<NodeId, String> drainEvents = new TreeMap<>();
 
   /** Whether the webhook reports evictions to the controllers. */
+  Set<NodeId> controlPlane = Set.of();
+
   boolean reportsEvictions = true;
 
   /** Nodes whose pods Kubernetes does not list, so that they do not fail over. */
@@ -116,9 +119,18 @@ final class ModelKubernetes
                     cordoned.contains(id),
                     true,
                     quarantined.contains(id),
-                    poolClaims.filter(it -> it.computeOnly.contains(id)).isPresent()
-                        ? Map.of(PlacementRequest.ZONE, node.zone, "ashlar.io/computeonly", "true")
-                        : Map.of(PlacementRequest.ZONE, node.zone)));
+                    labels(node)));
+  }
+
+  private Map<String, String> labels(ModelNode node) {
+    Map<String, String> labels = new HashMap<>(Map.of(PlacementRequest.ZONE, node.zone));
+    if (poolClaims.isPresent() && poolClaims.get().computeOnly.contains(node.id)) {
+      labels.put("ashlar.io/computeonly", "true");
+    }
+    if (controlPlane.contains(node.id)) {
+      labels.put("node-role.kubernetes.io/control-plane", "");
+    }
+    return labels;
   }
 
   @Override

@@ -11,6 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a pod leaves its node, in virtual time and with Kubernetes' 50 s until NotReady. */
 final class PodFailoverTimesTest {
+  private static final Duration LEADER_LEASE = Duration.ofSeconds(8);
+
   private World world;
   private Timeline timeline;
   private ModelClaim claim;
@@ -40,11 +42,26 @@ final class PodFailoverTimesTest {
   void aPodLeavesADeadNodeThatIsStillReady(long seed, Workload.Fencing label, int seconds) {
     ModelNode dead = start(seed, label);
     dead.stop();
+    assertThat(secondsUntilItLeaves(dead)).isLessThanOrEqualTo(seconds);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, DEFAULT, 18", "8, DEFAULT, 18", "9, FAST, 9", "10, FAST, 9"})
+  void theLossOfTheLeaderAtTheSameMomentAddsOnlyItsLease(
+      long seed, Workload.Fencing label, int seconds) {
+    ModelNode dead = start(seed, label);
+    world.controllers.killLeader(LEADER_LEASE);
+    dead.stop();
+    assertThat(secondsUntilItLeaves(dead))
+        .isLessThanOrEqualTo(seconds + (int) LEADER_LEASE.toSeconds());
+  }
+
+  private int secondsUntilItLeaves(ModelNode node) {
     int waited = 0;
-    for (; claim.podNode == dead && waited < 120; waited++) {
+    for (; claim.podNode == node && waited < 120; waited++) {
       pass(1);
     }
-    assertThat(waited).isLessThanOrEqualTo(seconds);
+    return waited;
   }
 
   @ParameterizedTest

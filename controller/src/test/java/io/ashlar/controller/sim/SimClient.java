@@ -51,9 +51,20 @@ public final class SimClient {
 
   VolumeId create(
       String name, long sizeBytes, int replicas, String failureMode, Duration keepDeleted) {
+    return create(name, sizeBytes, replicas, failureMode, keepDeleted, Map.of());
+  }
+
+  VolumeId create(
+      String name,
+      long sizeBytes,
+      int replicas,
+      String failureMode,
+      Duration keepDeleted,
+      Map<String, String> more) {
     Map<String, String> parameters =
         new TreeMap<>(
             Map.of("ashlar.io/replicas", "" + replicas, "ashlar.io/failure-mode", failureMode));
+    parameters.putAll(more);
     if (!keepDeleted.isZero()) {
       parameters.put("ashlar.io/keep-deleted", keepDeleted.toSeconds() + "s");
     }

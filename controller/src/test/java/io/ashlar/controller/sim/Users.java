@@ -16,6 +16,7 @@ final class Users {
   private int count;
 
   boolean useTrash = true;
+  boolean withMembers;
 
   /**
    * @param volumeBytesMax decides how tight space becomes
@@ -36,6 +37,8 @@ final class Users {
             world.pick(List.of(0, 1, 1, 1, 2)),
             world.pick(List.of("soft", "soft", "hard", "alwayson")));
     claim.wantsPod = true;
+    claim.member = withMembers && count % 2 == 1;
+    claim.replicas = claim.member ? 0 : claim.replicas;
     claim.keepDeleted =
         world.pick(
             List.of(

@@ -382,7 +382,8 @@ public final class Ledger {
     return new Candidate(
         status.withRecord(status.record().withPools(List.of(pool))),
         node.provisionedBytes(),
-        node.copies());
+        node.copies(),
+        account.pool().freeBytes() - account.freeAfter(Claim.Kind.COPY));
   }
 
   /** Parsed once for each volume, since a forecast asks several times. */

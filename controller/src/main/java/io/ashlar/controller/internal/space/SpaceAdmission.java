@@ -189,7 +189,8 @@ public final class SpaceAdmission {
     return new Candidate(
         node.withRecord(node.record().withScheduling(Scheduling.ACTIVE)),
         candidate.provisionedBytes(),
-        candidate.copies());
+        candidate.copies(),
+        candidate.queuedBytes());
   }
 
   /** Frees the memory that rebuilds no longer need. To be called periodically. */

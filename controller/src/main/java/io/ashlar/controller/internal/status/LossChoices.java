@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.health.VolumeHealth;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.internal.MemberGroup;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
@@ -144,9 +145,14 @@ record LossChoices(Cluster cluster, Optional<Catalog> backups) {
   }
 
   private static Action delete(VolumeRecord volume) {
-    return Action.Verb.VOLUME_DELETE
-        .with(volume.id())
-        .warning(
-            "Only if no replica can return: deleting the volume or its claim gives up its data.");
+    String warning =
+        "Only if no replica can return: deleting the volume or its claim gives up its data.";
+    if (MemberGroup.of(volume).isPresent() && volume.spec().claim().isPresent()) {
+      var claim = volume.spec().claim().get();
+      warning +=
+          " If its application copies the data from its other members, give this one an empty volume: run 'kubectl -n %s delete pvc %s --wait=false', and then delete its pod."
+              .formatted(claim.namespace(), claim.name());
+    }
+    return Action.Verb.VOLUME_DELETE.with(volume.id()).warning(warning);
   }
 }

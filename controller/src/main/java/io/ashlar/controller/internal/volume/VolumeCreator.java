@@ -9,6 +9,7 @@ import io.ashlar.controller.internal.request.Reconciliation;
 import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.internal.snapshot.SnapshotContent;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.space.Siblings;
 import io.ashlar.controller.internal.space.SpaceAdmission;
 import io.ashlar.controller.internal.tenancy.DataAccess;
 import io.ashlar.controller.internal.tenancy.DataRoute;
@@ -27,6 +28,7 @@ import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.internal.MemberGroup;
 import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
@@ -42,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,8 +181,10 @@ final class VolumeCreator {
               linked.orElseGet(() -> place(spec, source, wanted.seed.isPresent(), preferred));
           return record(key, wanted, spec, source, linked.isPresent(), dataKey, plan);
         };
-    // A clone's record claims space at once.
-    return source.isPresent() ? cluster.space().exclusively(_ -> write.get()) : write.get();
+    // A clone's record claims space at once, and a member's its node.
+    return source.isPresent() || MemberGroup.of(spec).isPresent()
+        ? cluster.space().exclusively(_ -> write.get())
+        : write.get();
   }
 
   private Optional<SnapshotContent> source(VolumeRequest request, Deadline deadline) {
@@ -203,7 +208,12 @@ final class VolumeCreator {
     SpaceAdmission space = cluster.space();
     PlacementRequest request = placementRequest(spec, source, preferred);
     if (source.isEmpty()) {
-      return seeded ? space.planFill(request) : cluster.plan(request);
+      Function<PlacementRequest, Placement.Plan> planner = seeded ? space::planFill : cluster::plan;
+      Optional<Placement.Plan> apart =
+          new Siblings(cluster.volumes().cached()).apart(spec, request).map(planner);
+      return apart.isPresent() && !apart.get().chosen().isEmpty()
+          ? apart.get()
+          : planner.apply(request);
     }
     VolumeRecord from = source.get().volume();
     boolean direct = source.get().info().hidden();

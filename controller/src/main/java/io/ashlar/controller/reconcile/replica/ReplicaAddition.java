@@ -20,7 +20,6 @@ import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -93,16 +92,14 @@ public final class ReplicaAddition {
 
   /** A member shares a node with another only if it fits nowhere else. */
   private PlacementRequest apartFromSiblings(VolumeRecord record, Set<NodeId> avoided) {
-    List<VolumeRecord> siblings = new Siblings(cluster.volumes().cached()).of(record);
-    if (!siblings.isEmpty()) {
-      Set<NodeId> without = new HashSet<>(avoided);
-      without.addAll(Siblings.nodesOf(siblings));
-      PlacementRequest apart = request(record, without);
-      if (!cluster.space().planReplicas(record, apart).chosen().isEmpty()) {
-        return apart;
-      }
+    PlacementRequest anywhere = request(record, avoided);
+    Optional<PlacementRequest> apart =
+        new Siblings(cluster.volumes().cached()).apart(record.spec(), anywhere);
+    if (apart.isPresent()
+        && !cluster.space().planReplicas(record, apart.get()).chosen().isEmpty()) {
+      return apart.get();
     }
-    return request(record, avoided);
+    return anywhere;
   }
 
   private VolumeRecord adding(VolumeRecord record, Placement.Chosen chosen) {

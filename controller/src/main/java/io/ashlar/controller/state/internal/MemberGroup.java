@@ -2,6 +2,7 @@ package io.ashlar.controller.state.internal;
 
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.model.VolumeParameter;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -20,12 +21,16 @@ public final class MemberGroup {
 
   /** Equal for the members of one group, and an index term of their records. */
   public static Optional<String> of(VolumeRecord volume) {
-    if (volume.spec().copies() != 1 || !volume.visible()) {
+    return volume.deleted() ? Optional.empty() : of(volume.spec());
+  }
+
+  public static Optional<String> of(VolumeSpec spec) {
+    if (spec.copies() != 1) {
       return Optional.empty();
     }
-    Optional<ClaimState> claim = volume.spec().claim();
+    Optional<ClaimState> claim = spec.claim();
     String prefix = "members:" + claim.map(ClaimState::namespace).orElse("") + "/";
-    String named = VolumeParameter.MEMBER_GROUP.in(volume.spec().settings());
+    String named = VolumeParameter.MEMBER_GROUP.in(spec.settings());
     if (!named.isEmpty()) {
       return named.equals("none") ? Optional.empty() : Optional.of(prefix + named);
     }
