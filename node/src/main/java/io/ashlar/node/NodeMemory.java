@@ -161,6 +161,11 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   }
 
   @Override
+  public boolean reportsSharing() {
+    return Feature.SHARING_NOTICES.enabledAt(featureLevel.getAsInt());
+  }
+
+  @Override
   public boolean detectsLostWrites() {
     return Feature.LOST_WRITE_DETECTION.enabledAt(featureLevel.getAsInt());
   }

@@ -7,6 +7,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.IoClass;
@@ -164,6 +165,12 @@ record BlamedStore(ReplicaStore store, Culprit culprit) implements ReplicaStore 
   @Override
   public void admit(long block, IoClass ioClass, int bytes, Consumer<Runnable> work) {
     store.admit(block, ioClass, bytes, end -> culprit.run(() -> work.accept(end)));
+  }
+
+  @Override
+  @Internal
+  public boolean isBusyWithOthers() {
+    return store.isBusyWithOthers();
   }
 
   @Override

@@ -135,6 +135,12 @@ final class ClonedStore implements ReplicaStore {
   }
 
   @Override
+  @Internal
+  public boolean isBusyWithOthers() {
+    return own.isBusyWithOthers();
+  }
+
+  @Override
   public long stalledNanos() {
     return own.stalledNanos();
   }

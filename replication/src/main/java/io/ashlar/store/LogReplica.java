@@ -364,6 +364,12 @@ public final class LogReplica implements ReplicaStore {
   }
 
   @Override
+  @Internal
+  public boolean isBusyWithOthers() {
+    return io.isBusyWithOthers();
+  }
+
+  @Override
   public long stalledNanos() {
     return owner.scheduler().device().stalledNanos();
   }
@@ -393,7 +399,7 @@ public final class LogReplica implements ReplicaStore {
         first,
         count,
         done,
-        found -> io.read(found, reader, done));
+        found -> io.read(state, found, reader, done));
   }
 
   /** Finds the next written extent in one snapshot's own map; 0 selects the volume's. */

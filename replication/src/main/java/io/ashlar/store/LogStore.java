@@ -191,6 +191,12 @@ public final class LogStore implements StoreEngine {
     engine.park(() -> timers.after(0, done));
   }
 
+  /** Like {@link #park}, but the store keeps working. */
+  @Internal
+  public void checkpointIfChanged(Runnable done) {
+    engine.checkpointIfChanged(() -> timers.after(0, done));
+  }
+
   /** The length of the disk that superblocks and segments cover. */
   public long formattedBytes() {
     return engine.growth.formattedBytes();

@@ -205,6 +205,12 @@ public interface ReplicaStore {
     work.accept(() -> {});
   }
 
+  /** Whether other volumes use one of its disks, and that device responds promptly. */
+  @Internal
+  default boolean isBusyWithOthers() {
+    return false;
+  }
+
   /** The highest {@link MonitoredDisk#stalledNanos} of the replica's disks. */
   default long stalledNanos() {
     return MonitoredDisk.IDLE;

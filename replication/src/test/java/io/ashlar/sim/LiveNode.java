@@ -7,6 +7,7 @@ import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.store.DiskIdentity;
@@ -163,6 +164,11 @@ final class LiveNode {
     @Override
     public long nanos() {
       return cluster.events.now();
+    }
+
+    @Override
+    public boolean reportsSharing() {
+      return Feature.SHARING_NOTICES.enabledAt(cluster.featureLevel);
     }
 
     @Override

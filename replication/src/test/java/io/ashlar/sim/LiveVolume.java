@@ -345,6 +345,34 @@ final class LiveVolume implements RecordStore {
     submit(BlockRequest.Kind.TRIM, first, blocks, null);
   }
 
+  void flush() {
+    submit(BlockRequest.Kind.FLUSH, 0, 0, null);
+  }
+
+  /** Keeps this many requests in flight, until {@link #stopLoad}. */
+  void startLoad(int depth, Runnable request) {
+    onCompletion = request;
+    for (int i = 0; i < depth; i++) {
+      request.run();
+    }
+  }
+
+  void stopLoad() {
+    onCompletion = () -> {};
+  }
+
+  /** Runs a request of an idle volume, and returns its latency. */
+  long nanosOf(Runnable request) {
+    long begun = cluster.events.now();
+    request.run();
+    while (outstanding > 0) {
+      cluster.expect(
+          cluster.events.step() && cluster.events.now() - begun < 60 * LiveCluster.SECOND,
+          "a request starves");
+    }
+    return cluster.events.now() - begun;
+  }
+
   void readAndVerify(long first, int blocks) {
     submit(BlockRequest.Kind.READ, first, blocks, null);
   }

@@ -36,7 +36,7 @@ final class Liveness {
     int level = rng.oneIn(4) ? 3 : FeatureLevel.SUPPORTED;
     try {
       int special = Workload.of(seed) == Workload.DIVERGENCE ? -2 : -1;
-      switch (Workload.of(seed) != Workload.LIVENESS ? special : rng.nextInt(18)) {
+      switch (Workload.of(seed) != Workload.LIVENESS ? special : rng.nextInt(20)) {
         case -2 -> new Divergence(rng, run.disk, run.link, 2 + rng.nextInt(2)).run(rng.oneIn(2));
         case -1 -> new FamilyChurn(rng, run.disk, run.link).run();
         case 0 -> run.scatteredReads(level == 3 ? 1 : 1 + rng.nextInt(4), level);
@@ -49,6 +49,7 @@ final class Liveness {
         case 12, 13, 14 ->
             new SweepChurn(run.cluster(FeatureLevel.SUPPORTED, 0)).linked(1 + rng.nextInt(3)).run();
         case 15, 16, 17 -> new AgedData(run).runOne();
+        case 18, 19 -> new Neighbours(run).runOne();
         default ->
             run.rebuild(
                 Interruption.values()[rng.nextInt(Interruption.values().length)],

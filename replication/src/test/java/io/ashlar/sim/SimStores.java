@@ -26,6 +26,11 @@ public final class SimStores {
   public static final NodeBudget LINKING =
       new NodeBudget() {
         @Override
+        public boolean reportsSharing() {
+          return true;
+        }
+
+        @Override
         public boolean detectsLostWrites() {
           return true;
         }

@@ -53,9 +53,14 @@ final class ScaleRig implements AutoCloseable {
   LogStore store;
 
   ScaleRig(long diskBytes, DiskProfile profile, long cacheBytes) throws IOException {
+    this(diskBytes, StoreFormat.SEGMENT_BYTES_DEFAULT, profile, cacheBytes);
+  }
+
+  ScaleRig(long diskBytes, int segmentBytes, DiskProfile profile, long cacheBytes)
+      throws IOException {
     this.disk = new HollowDisk(diskBytes, profile);
     this.cacheBytes = cacheBytes;
-    StoreFormat.formatIfBlank(disk, pool, StoreFixture.IDENTITY, StoreFormat.SEGMENT_BYTES_DEFAULT);
+    StoreFormat.formatIfBlank(disk, pool, StoreFixture.IDENTITY, segmentBytes);
     open();
     create("large");
   }

@@ -1,6 +1,7 @@
 package io.ashlar.protocol.peer;
 
 import io.ashlar.protocol.internal.ReadLoad;
+import io.ashlar.protocol.internal.SharingNotice;
 import io.ashlar.store.internal.AdaptiveWindow;
 import io.ashlar.wire.Message;
 import java.util.ArrayList;
@@ -17,6 +18,16 @@ final class InflightRequests {
   private static final long TARGET_NANOS = 250_000_000;
 
   /**
+   * The same for writes to a replica whose disk other volumes use, beyond two round trips. Those
+   * volumes wait behind this one in sockets, network interfaces and run queues, none of which is
+   * fair.
+   */
+  private static final long SHARED_TARGET_NANOS = 5_000_000;
+
+  /** What a write costs besides its blocks. */
+  private static final int WRITE_OVERHEAD_BLOCKS = 3;
+
+  /**
    * @param window null for a request without blocks
    */
   private record Entry(
@@ -31,13 +42,18 @@ final class InflightRequests {
   /** In blocks: at least one part of a request. */
   final AdaptiveWindow reads = new AdaptiveWindow(TARGET_NANOS, 128, 256, 16_384);
 
-  final AdaptiveWindow writes = new AdaptiveWindow(TARGET_NANOS, 128, 1_024, 16_384);
+  /** At least two parts, so that one is in transit while the replica writes the other. */
+  final AdaptiveWindow writes = new AdaptiveWindow(TARGET_NANOS, 160, 1_024, 16_384);
+
   final ReadLoad readLoad = new ReadLoad();
 
   private final Map<Long, Entry> byId = new LinkedHashMap<>();
 
   /** When the request that was then the oldest got its response. */
   private long advancedAt = Long.MIN_VALUE;
+
+  /** The lowest latency on this connection. */
+  private long roundTripNanos = Long.MAX_VALUE;
 
   /** Of reads, writes and syncs; cumulative. */
   long ioResponses;
@@ -50,13 +66,32 @@ final class InflightRequests {
           case Message.Read read ->
               new Entry(now, timed, handler, reads, read.count(), true, readLoad.started());
           case Message.Write write ->
-              new Entry(now, timed, handler, writes, write.run().count(), true, 0);
+              new Entry(
+                  now,
+                  timed,
+                  handler,
+                  writes,
+                  write.run().count() + WRITE_OVERHEAD_BLOCKS,
+                  true,
+                  0);
           default -> new Entry(now, timed, handler, null, 0, request instanceof Message.Sync, 0);
         };
     byId.put(request.request(), entry);
     if (entry.window != null) {
       entry.window.started(entry.blocks);
     }
+  }
+
+  boolean isSharingNotice(Message response) {
+    return hasSharedDetail(response) && isWrite(byId.get(response.request()));
+  }
+
+  private static boolean hasSharedDetail(Message response) {
+    return response instanceof Message.Done done && done.detail() == SharingNotice.SHARED;
+  }
+
+  private boolean isWrite(Entry entry) {
+    return entry != null && entry.window == writes;
   }
 
   /** Drops a response that matches no request. */
@@ -70,7 +105,10 @@ final class InflightRequests {
     if (entry == oldest) {
       advancedAt = now;
     }
-    if (entry.window != null) {
+    roundTripNanos = Math.min(roundTripNanos, now - entry.sentAt);
+    if (isWrite(entry) && hasSharedDetail(response)) {
+      writes.completed(entry.blocks, now - entry.sentAt, 2 * roundTripNanos + SHARED_TARGET_NANOS);
+    } else if (entry.window != null) {
       entry.window.completed(entry.blocks, now - entry.sentAt);
     }
     if (entry.readDepth > 0) {
@@ -91,6 +129,7 @@ final class InflightRequests {
     List<Entry> failed = new ArrayList<>(byId.values());
     byId.clear();
     readLoad.disconnected();
+    roundTripNanos = Long.MAX_VALUE;
     failed.stream()
         .filter(entry -> entry.window != null)
         .forEach(entry -> entry.window.abandoned(entry.blocks));

@@ -242,6 +242,9 @@ public final class MemberLink {
 
   void received(Message response, long now) {
     lastResponseAt = now;
+    if (inflight.isSharingNotice(response)) {
+      latency.diskIsShared(now);
+    }
     inflight.complete(response, now);
   }
 

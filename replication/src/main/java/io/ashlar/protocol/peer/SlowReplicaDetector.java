@@ -18,6 +18,10 @@ public final class SlowReplicaDetector {
   private static final long WINDOW = Duration.ofSeconds(10).toNanos();
 
   private static final int RESPONSES_MIN = 10;
+
+  /** Lets the notice in a write's response cover the flush that follows. */
+  private static final long EXCUSE = Duration.ofSeconds(1).toNanos();
+
   private static final int BACKOFF_MIN_SECONDS = 30;
   private static final long BACKOFF_MIN = Duration.ofSeconds(BACKOFF_MIN_SECONDS).toNanos();
   private static final long BACKOFF_MAX = Duration.ofHours(1).toNanos();
@@ -46,6 +50,15 @@ public final class SlowReplicaDetector {
 
   public LatencyWindow flushes() {
     return flushes;
+  }
+
+  /**
+   * The replica's disk is healthy and shared. Its lag is then the volume's own backlog in a fair
+   * queue, and load alone must not evict it.
+   */
+  void diskIsShared(long now) {
+    writes.excusedUntil = now + EXCUSE;
+    flushes.excusedUntil = now + EXCUSE;
   }
 
   /** Whether most responses in the last window were late. */
@@ -101,6 +114,7 @@ public final class SlowReplicaDetector {
     private long since = Long.MIN_VALUE;
     private int responses;
     private int late;
+    private long excusedUntil = Long.MIN_VALUE;
     private boolean mostAreLate;
 
     /**
@@ -111,7 +125,7 @@ public final class SlowReplicaDetector {
         since = now;
       }
       responses++;
-      if (isLast && fanOut.responded && isLate(fanOut, now)) {
+      if (isLast && fanOut.responded && isLate(fanOut, now) && now >= excusedUntil) {
         late++;
       }
       fanOut.responded = true;

@@ -8,6 +8,7 @@ import io.ashlar.model.Version;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.internal.SharingNotice;
 import io.ashlar.protocol.internal.SyncCoverage;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
@@ -225,7 +226,11 @@ public final class BlockIo {
       ReplicaSession session, long request, boolean late, Runnable endApply) {
     ReplicaStore.Callback callback =
         result -> {
-          respond(session, request, result);
+          if (result == Result.OK && store.isBusyWithOthers()) {
+            session.done(request, Outcome.OK, SharingNotice.SHARED);
+          } else {
+            respond(session, request, result);
+          }
           endApply.run();
         };
     return late ? result -> confirmIfOk(result, callback) : callback;

@@ -87,6 +87,7 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
     if (current.state() == ResyncState.SWAPPING) {
       return true;
     }
+    throttle.setUrgent(record.membership().inSyncCount() == 1);
     if (isGone(current)) {
       current.abort("target unreachable or removed");
     } else if (context.sets().canAvoid(current.target())) {

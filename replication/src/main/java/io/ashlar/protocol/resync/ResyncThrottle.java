@@ -5,7 +5,8 @@ import io.ashlar.model.Blocks;
 /**
  * Latency-driven throttle for a volume's resync. It compares client latency with a baseline
  * measured in the pauses between parts, and adapts the rate, never above the ceiling. With no
- * client I/O, or with writes blocked on this resync, it runs at the ceiling. Loop thread only.
+ * client I/O, or with a single replica left, it runs at the ceiling, and takes its fair share of
+ * the disks. Loop thread only.
  */
 public final class ResyncThrottle {
   /** The limit of a part, 32 MiB, until parts have proven quick. */
@@ -37,6 +38,7 @@ public final class ResyncThrottle {
   private final double ceiling;
   private double rate;
   private boolean moving;
+  private boolean urgent;
   private double partExtents;
   private int partExtentsMax = PART_EXTENTS_INITIAL;
   private long partBegun;
@@ -65,6 +67,14 @@ public final class ResyncThrottle {
     } else {
       requestsPausing++;
       nanosPausing += nanos;
+    }
+  }
+
+  /** Whether one more failure would lose the volume. */
+  void setUrgent(boolean isUrgent) {
+    urgent = isUrgent;
+    if (urgent) {
+      rate = ceiling;
     }
   }
 
@@ -119,7 +129,7 @@ public final class ResyncThrottle {
   }
 
   private void adapt(long now) {
-    if (requestsMoving < REQUESTS_MIN || requestsPausing < REQUESTS_MIN) {
+    if (urgent || requestsMoving < REQUESTS_MIN || requestsPausing < REQUESTS_MIN) {
       rate = ceiling;
       return;
     }

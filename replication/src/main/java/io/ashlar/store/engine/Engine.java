@@ -61,6 +61,9 @@ public final class Engine {
   /** Client writes in a second, below which the disk counts as quiet. */
   private static final long QUIET_BYTES = 1 << 20;
 
+  /** Besides the map cache, the bitmaps of dead pages may take this fraction of its size. */
+  private static final int DEAD_PAGES_CACHE_FRACTION = 16;
+
   public final Segments segments;
   public final MapCache cache;
   public final DiskScheduler scheduler;
@@ -142,6 +145,7 @@ public final class Engine {
             SegmentReserve.FOREGROUND,
             options.largeEntries(),
             new StreamHost(true));
+    foreground.limitWhileShared(scheduler.sharing());
     this.gcStream =
         new LogStream(
             timers,
@@ -209,6 +213,7 @@ public final class Engine {
             new ScrubHost());
     this.optional = new OptionalCheckpoints(checkpointer, segments, found.stats().entries());
     this.discarder = new Discarder(scheduler, timers, segments, counters, this::wakeWriters);
+    segments.trackDeadPages(options.mapCacheBytes() / DEAD_PAGES_CACHE_FRACTION);
     this.node = options.node();
     this.nodeIo = found.nodeIo();
     nodeIo.setHost(new NodeHost());
@@ -249,6 +254,12 @@ public final class Engine {
     return durableLsn;
   }
 
+  /** See {@code ReplicaStore.isBusyWithOthers}. */
+  @Internal
+  public boolean isBusyWithOthers() {
+    return scheduler.sharing().explainsDelay() && node.reportsSharing();
+  }
+
   private void wakeWriters() {
     foreground.pump();
     gcStream.pump();
@@ -273,6 +284,11 @@ public final class Engine {
         + foreground.writer().heapBytes()
         + gcStream.writer().heapBytes()
         + indexLog.writer().heapBytes();
+  }
+
+  @Internal
+  public void checkpointIfChanged(Runnable done) {
+    optional.saveAll(done);
   }
 
   /** Ends the background work that writes, and takes a last checkpoint. */
@@ -470,6 +486,11 @@ public final class Engine {
     @Override
     public OpenReplica replica(int number) {
       return replicas.replica(number);
+    }
+
+    @Override
+    public void admitLookup(Consumer<Runnable> lookup) {
+      scheduler.admitRead(IoClass.GC, Format.PAGE_BYTES, lookup);
     }
 
     @Override

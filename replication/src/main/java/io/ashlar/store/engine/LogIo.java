@@ -83,6 +83,11 @@ public final class LogIo implements ReplicaIo {
     return engine.counters;
   }
 
+  @Internal
+  public boolean isBusyWithOthers() {
+    return engine.isBusyWithOthers();
+  }
+
   public long freeBlocks() {
     return budget.freeBlocks(engine.reclaimer.units());
   }
@@ -201,6 +206,7 @@ public final class LogIo implements ReplicaIo {
       Hold hold,
       ReplicaStore.Callback done) {
     engine.defragmenter.written(replica.content().number(), !reserved);
+    engine.scheduler.sharing().usedBy(replica.content().number());
     if (reserved) { // only live writes have a reservation
       engine.scheduler.clientActive();
     }
@@ -260,6 +266,26 @@ public final class LogIo implements ReplicaIo {
 
   @Override
   public void read(BlockLookup located, IoOwner owner, ReplicaStore.ReadCallback done) {
+    read(
+        located,
+        owner,
+        owner.isBulk() ? joined.diskFor(owner) : engine.scheduler.diskFor(owner),
+        done);
+  }
+
+  @Override
+  @Internal
+  public void read(
+      OpenReplica replica, BlockLookup located, IoOwner owner, ReplicaStore.ReadCallback done) {
+    int volume = replica.content().number();
+    read(
+        located,
+        owner,
+        owner.isBulk() ? joined.diskFor(owner) : engine.scheduler.diskFor(owner, volume),
+        done);
+  }
+
+  private void read(BlockLookup located, IoOwner owner, Disk disk, ReplicaStore.ReadCallback done) {
     engine.defragmenter.requested();
     BlockRun run = located.run();
     if (status.isFailed() || located.places().length == 0) {
@@ -267,7 +293,7 @@ public final class LogIo implements ReplicaIo {
       return;
     }
     VerifiedRead.of(
-            owner.isBulk() ? joined.diskFor(owner) : engine.scheduler.diskFor(owner),
+            disk,
             pool,
             engine.segments,
             run,

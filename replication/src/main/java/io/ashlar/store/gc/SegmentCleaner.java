@@ -6,6 +6,7 @@ import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
 import io.ashlar.model.Blocks;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReadAgain;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.LogEntry;
@@ -15,6 +16,7 @@ import io.ashlar.store.log.LogSequence;
 import io.ashlar.store.log.LogStream;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache;
+import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.Steps;
 import io.ashlar.store.map.VolumeMap;
 import io.ashlar.store.read.BlockReader;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Garbage collection by segment cleaning: copies a victim's live blocks to the GC stream and marks
@@ -44,6 +47,12 @@ public final class SegmentCleaner {
 
     /** Cleaning of a segment has finished. */
     void collected(int blocks);
+
+    /** Runs a lookup that reads the disk, in its turn. It runs its argument when it has ended. */
+    @Internal
+    default void admitLookup(Consumer<Runnable> lookup) {
+      lookup.accept(() -> {});
+    }
   }
 
   /** Entries ordered together: a segment of uncompressed blocks, or part of a denser one. */
@@ -188,7 +197,7 @@ public final class SegmentCleaner {
     List<PlacedEntry> some = new ArrayList<>();
     while (hasNextEntry() && some.size() < BLOCKS_AT_ONCE) {
       PlacedEntry placed = entries.get(next++);
-      if (placed.entry().isBlock() || placed.entry().kind() == EntryKind.NODE) {
+      if (placed.entry().kind() == EntryKind.NODE || mayBeLiveBlock(placed)) {
         some.add(placed);
       }
     }
@@ -201,6 +210,11 @@ public final class SegmentCleaner {
     }
     new Chunk(some).load();
     return true;
+  }
+
+  private boolean mayBeLiveBlock(PlacedEntry placed) {
+    LogEntry entry = placed.entry();
+    return entry.isBlock() && !(entry.fillsPage() && segments.isKnownDead(victim, placed.page()));
   }
 
   private long place(PlacedEntry placed) {
@@ -237,22 +251,54 @@ public final class SegmentCleaner {
         VolumeMap map = replica == null ? null : replica.content().map(placed.entry().snapshot());
         if (map != null) {
           outstanding++;
-          hold(map, placed.entry());
+          hold(map, placed);
         }
       }
       loaded(null);
     }
 
-    private void hold(VolumeMap map, LogEntry entry) {
-      if (entry.kind() == EntryKind.NODE && entry.flag()) {
+    private void hold(VolumeMap map, PlacedEntry placed) {
+      LogEntry entry = placed.entry();
+      if (entry.kind() != EntryKind.NODE) {
+        holdLeaf(map, entry.block());
+      } else if (entry.flag()) {
         cache.holdMid(map, entry.block(), this::loaded);
-      } else if (entry.kind() == EntryKind.NODE) {
-        long first = entry.block() << Blocks.EXTENT_SHIFT;
-        cache.holdAtOnce(map, first, first + 1, MapCache.Need.READ, this::loaded);
       } else {
-        long block = entry.block();
-        cache.holdAtOnce(map, block, block + 1, MapCache.Need.READ, this::loaded);
+        cache.holdMid(
+            map, VolumeMap.midOf(entry.block()), hold -> holdLeafIfLive(map, placed, hold));
       }
+    }
+
+    /** Most stored leaves are outdated, which their interior page shows without reading them. */
+    private void holdLeafIfLive(VolumeMap map, PlacedEntry placed, Hold interior) {
+      long word = interior == null ? NodeWord.NONE : map.leafWord(placed.entry().block());
+      if (NodeWord.isNode(word) && NodeWord.pageNumber(word) == indexPageOf(placed)) {
+        outstanding++;
+        holdLeaf(map, placed.entry().block() << Blocks.EXTENT_SHIFT);
+      }
+      loaded(interior);
+    }
+
+    private void holdLeaf(VolumeMap map, long block) {
+      if (map.isHere(block, block + 1)) {
+        cache.holdAtOnce(map, block, block + 1, MapCache.Need.READ, this::loaded);
+        return;
+      }
+      host.admitLookup(
+          endTurn ->
+              cache.holdAtOnce(
+                  map,
+                  block,
+                  block + 1,
+                  MapCache.Need.READ,
+                  hold -> {
+                    endTurn.run();
+                    loaded(hold);
+                  }));
+    }
+
+    private long indexPageOf(PlacedEntry placed) {
+      return segments.pageNumber(victim, placed.page()) + placed.entry().count() / PAGE_BYTES;
     }
 
     private void loaded(Hold hold) {
@@ -291,13 +337,9 @@ public final class SegmentCleaner {
 
     private void rewrite(PlacedEntry placed, VolumeMap map) {
       LogEntry entry = placed.entry();
-      int offset = (int) entry.count();
       if (map != null) {
         map.rewriteIfAt(
-            entry.flag(),
-            entry.block(),
-            segments.pageNumber(victim, placed.page()) + offset / PAGE_BYTES,
-            offset % PAGE_BYTES);
+            entry.flag(), entry.block(), indexPageOf(placed), (int) entry.count() % PAGE_BYTES);
       }
     }
 

@@ -33,7 +33,12 @@ public final class AdaptiveWindow {
   }
 
   public void completed(long units, long latencyNanos) {
-    if (latencyNanos > targetNanos) {
+    completed(units, latencyNanos, targetNanos);
+  }
+
+  /** With another target than the usual one. */
+  public void completed(long units, long latencyNanos, long wantedNanos) {
+    if (latencyNanos > wantedNanos) {
       limit = Math.max(min, limit - units / 2.0);
     } else if (2 * inFlight >= limit) {
       limit = Math.min(max, limit + units / 2.0);

@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 
 /**
  * Schedules the data reads and background work of one disk. The device's queue is kept to a window
- * of about 60 ms. Clients may fill it; beside them each other {@link IoClass} gets a fraction, but
- * always one request, so none starves. What waits is issued in sweeps of ascending offsets.
+ * of about 60 ms, or 10 ms while {@linkplain DiskSharing several volumes use it}. Clients may fill
+ * it; beside them each other {@link IoClass} gets a fraction, but always one request, so none
+ * starves. Within a class, volumes are served fairly, in sweeps of ascending offsets.
  *
  * <p>Log writes and index reads pass directly: the log bounds its own batches, and a client may
  * wait for any index page. Background work that causes them is admitted as a whole. Work that
@@ -34,9 +35,16 @@ public final class DiskScheduler {
   /** Bounds how many later requests can overtake one. */
   private static final int SWEEP_MAX = 128;
 
+  /** The same for clients of a shared disk, where a sweep delays the other volumes. */
+  private static final int SHARED_SWEEP_MAX = 4;
+
+  /** Stands for work that belongs to no single volume. */
+  private static final int NO_VOLUME = -1;
+
   private final Disk disk;
   private final MonitoredDisk device;
   private final Timers timers;
+  private final DiskSharing sharing;
   private final Map<IoClass, Lane> reads = lanesOfOneWindow();
   private final Map<IoClass, Lane> writes = lanesOfOneWindow();
   private long clientsUntil;
@@ -48,6 +56,7 @@ public final class DiskScheduler {
     this.disk = disk;
     this.device = device;
     this.timers = timers;
+    this.sharing = new DiskSharing(device);
   }
 
   private Map<IoClass, Lane> lanesOfOneWindow() {
@@ -69,6 +78,10 @@ public final class DiskScheduler {
     return device;
   }
 
+  public DiskSharing sharing() {
+    return sharing;
+  }
+
   /** The disk without scheduling. */
   public Disk direct() {
     return disk;
@@ -80,11 +93,20 @@ public final class DiskScheduler {
 
   /** The disk with its reads scheduled. A cancelled read fails. */
   public Disk diskFor(IoOwner owner) {
+    return diskFor(owner, NO_VOLUME);
+  }
+
+  /** The same for the reads of the replica with this number. */
+  public Disk diskFor(IoOwner owner, int volume) {
+    if (owner.ioClass() == IoClass.CLIENT && volume != NO_VOLUME) {
+      sharing.usedBy(volume);
+    }
     Lane lane = reads.get(owner.ioClass());
     return new ForwardingDisk(disk) {
       @Override
       public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Disk.Callback done) {
         lane.submit(
+            volume,
             new Job(
                 owner,
                 offsetBytes,
@@ -115,12 +137,16 @@ public final class DiskScheduler {
   }
 
   private record Job(
-      IoOwner owner, long offset, int bytes, Consumer<Disk.Callback> start, Disk.Callback done) {}
+      IoOwner owner, long offset, int bytes, Consumer<Disk.Callback> start, Disk.Callback done) {
+    int units() {
+      return 1 + bytes / UNIT_BYTES;
+    }
+  }
 
   private final class Lane {
     private final IoClass ioClass;
     private final AdaptiveWindow window;
-    private final ArrayDeque<Job> arrived = new ArrayDeque<>();
+    private final FairQueue<Job> arrived = new FairQueue<>();
     private final ArrayDeque<Job> sweep = new ArrayDeque<>();
     private int inFlight;
     private boolean pumping;
@@ -132,11 +158,16 @@ public final class DiskScheduler {
 
     void admit(int bytes, Consumer<Runnable> work) {
       submit(
+          NO_VOLUME,
           new Job(IoOwner.of(ioClass), 0, bytes, end -> work.accept(() -> end.done(0)), _ -> {}));
     }
 
-    void submit(Job job) {
-      (sweep.isEmpty() && arrived.isEmpty() ? sweep : arrived).add(job);
+    void submit(int volume, Job job) {
+      if (sweep.isEmpty() && arrived.isEmpty()) {
+        sweep.add(job);
+      } else {
+        arrived.add(volume, job.units(), job);
+      }
       pump();
     }
 
@@ -160,8 +191,9 @@ public final class DiskScheduler {
     private Job peek() {
       if (sweep.isEmpty() && !arrived.isEmpty()) {
         List<Job> next = new ArrayList<>();
-        while (next.size() < SWEEP_MAX && !arrived.isEmpty()) {
-          next.add(arrived.poll());
+        int length = ioClass == IoClass.CLIENT && sharing.isShared() ? SHARED_SWEEP_MAX : SWEEP_MAX;
+        while (next.size() < length && !arrived.isEmpty()) {
+          next.add(arrived.remove());
         }
         next.sort(Comparator.comparingLong(Job::offset));
         sweep.addAll(next);
@@ -178,8 +210,9 @@ public final class DiskScheduler {
     }
 
     private void start(Job job) {
-      int units = 1 + job.bytes / UNIT_BYTES;
-      long startedAt = device.busyNanos();
+      int units = job.units();
+      boolean shared = sharing.isShared();
+      long startedAt = shared ? sharing.nanos() : device.busyNanos();
       if (ioClass == IoClass.CLIENT) {
         clientActive();
       }
@@ -188,7 +221,11 @@ public final class DiskScheduler {
       job.start.accept(
           errno -> {
             inFlight -= units;
-            window.completed(units, device.busyNanos() - startedAt);
+            if (shared) {
+              window.completed(units, sharing.nanos() - startedAt, DiskSharing.QUEUE_NANOS);
+            } else {
+              window.completed(units, device.busyNanos() - startedAt);
+            }
             pump();
             job.done.done(errno);
           });

@@ -24,6 +24,11 @@ public final class MonitoredDisk extends ForwardingDisk {
   /** The clock pauses when nothing has completed for an hour. */
   private static final long HUNG_NANOS = 3_600_000_000_000L;
 
+  /** No healthy device takes this long for a request, with the queue that the store gives it. */
+  private static final long SLOW_NANOS = 250_000_000;
+
+  private static final long SLOW_MEMORY_NANOS = 1_000_000_000;
+
   /** The unfinished requests that began in one tick. */
   private static final class Cohort {
     private final long startedAt;
@@ -40,6 +45,7 @@ public final class MonitoredDisk extends ForwardingDisk {
   private Clock costClock = () -> 0;
   private long now;
   private long completedAt;
+  private long slowUntil;
   private long syncs;
   private boolean ticking;
   private boolean closed;
@@ -85,6 +91,17 @@ public final class MonitoredDisk extends ForwardingDisk {
     return now;
   }
 
+  /** The precise clock if the store has one, and otherwise {@link #busyNanos}. */
+  long nanos() {
+    long precise = costClock.nanos();
+    return precise == 0 ? now : precise;
+  }
+
+  /** Whether it has served all of its recent requests promptly. */
+  boolean isResponsive() {
+    return now >= slowUntil && oldestNanos() < SLOW_NANOS;
+  }
+
   boolean isClosed() {
     return closed;
   }
@@ -111,6 +128,9 @@ public final class MonitoredDisk extends ForwardingDisk {
       cost.completed(errno == 0 ? readBytes : 0, costStartedAt, costClock.nanos());
       listener.accept(clock.nanos() - startedAt);
       completedAt = now;
+      if (now - cohort.startedAt >= SLOW_NANOS) {
+        slowUntil = now + SLOW_MEMORY_NANOS;
+      }
       if (--cohort.unfinished == 0) {
         cohorts.remove(cohort);
       }

@@ -67,6 +67,11 @@ public interface NodeBudget {
     return false;
   }
 
+  /** Whether the feature level lets replicas tell coordinators that their disk is shared. */
+  default boolean reportsSharing() {
+    return false;
+  }
+
   /**
    * Whether 0.3.0 may still have to open the disk. It addresses 16 TiB, and its replay memory grows
    * with the log.

@@ -18,7 +18,7 @@ import java.util.List;
  * {@link #copyPayloads}.
  */
 final class LogBatch {
-  private static final int PAYLOAD_PAGES_MAX = 256;
+  static final int PAYLOAD_PAGES_MAX = 256;
   private static final int ENTRIES_MAX = 1024;
 
   /** Consecutive entries of one append. */
@@ -69,13 +69,15 @@ final class LogBatch {
   long firstPage;
 
   private final SegmentWriter writer;
+  private final int payloadPagesMax;
   private final List<LogEntry> entries = new ArrayList<>();
   private int packedBytes;
   private int payloadPages;
   private BatchLayout layout;
 
-  LogBatch(SegmentWriter writer) {
+  LogBatch(SegmentWriter writer, int payloadPagesMax) {
     this.writer = writer;
+    this.payloadPagesMax = Math.min(payloadPagesMax, PAYLOAD_PAGES_MAX);
   }
 
   boolean isEmpty() {
@@ -87,7 +89,7 @@ final class LogBatch {
     LogEntry entry = append.entries[index];
     int packed = packedBytes + BatchLayout.packedBytes(entry);
     int pages = payloadPages + (entry.fillsPage() ? 1 : 0);
-    if (pages + Format.pages(packed) > PAYLOAD_PAGES_MAX
+    if (pages + Format.pages(packed) > payloadPagesMax
         || entries.size() == ENTRIES_MAX
         || !writer.fits(entries.size() + progress.size() + 1, packed, pages)) {
       return false;

@@ -5,6 +5,8 @@ import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.internal.DiskSharing;
+import io.ashlar.store.internal.FairQueue;
 import io.ashlar.store.segment.SegmentReserve;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -15,7 +17,8 @@ import java.util.Optional;
 /**
  * An append-only stream for foreground writes or garbage collection moves. Batches everything that
  * is queued while the previous batch is in flight, or within one loop iteration; large writes are
- * pipelined. Invariant: batches are applied in log order. Loop thread only.
+ * pipelined. Replicas share it fairly. Invariants: batches are applied in log order, and a
+ * replica's appends, except for witnesses, in the order of their submission. Loop thread only.
  */
 public final class LogStream {
 
@@ -69,10 +72,11 @@ public final class LogStream {
   private final SegmentWriter writer;
   private final SegmentReserve reserve;
   private final Host host;
-  private final ArrayDeque<Append> queue = new ArrayDeque<>();
+  private final FairQueue<Append> queue = new FairQueue<>();
   private final ArrayDeque<Witness> witnesses = new ArrayDeque<>();
   private final ArrayDeque<LogBatch> inFlight = new ArrayDeque<>();
   private final int largeEntries;
+  private Optional<LogWindow> window = Optional.empty();
   private int queuedEntries;
   private boolean paused;
   private boolean pumpDue;
@@ -99,6 +103,12 @@ public final class LogStream {
     this.host = host;
   }
 
+  /** Keeps the device's queue short while several volumes use the disk. */
+  @Internal
+  public void limitWhileShared(DiskSharing sharing) {
+    window = Optional.of(new LogWindow(sharing, IN_FLIGHT_MAX * LogBatch.PAYLOAD_PAGES_MAX));
+  }
+
   public SegmentWriter writer() {
     return writer;
   }
@@ -121,7 +131,7 @@ public final class LogStream {
     if (append.isWitness()) {
       witnesses.add(new Witness(append, sequence.lastSegment()));
     } else {
-      queue.add(append);
+      queue.add(append.replica.content().number(), append.entries.length, append);
       queuedEntries += append.entries.length;
     }
     if (!pumpDue && mayBegin()) {
@@ -139,9 +149,11 @@ public final class LogStream {
   public void stop() {
     stopped = true;
     writer.stop();
-    List<Append> all = new ArrayList<>(queue);
+    List<Append> all = new ArrayList<>();
+    while (!queue.isEmpty()) {
+      all.add(queue.remove());
+    }
     witnesses.forEach(waiting -> all.add(waiting.append));
-    queue.clear();
     witnesses.clear();
     all.forEach(append -> append.finish(true));
   }
@@ -162,12 +174,14 @@ public final class LogStream {
     return inFlight.isEmpty()
         || (inFlight.size() < IN_FLIGHT_MAX
             && queuedEntries >= largeEntries
+            && (window.isEmpty() || window.get().isOpen())
             && !witnessReady()
             && writer.fits(1, 1));
   }
 
   private boolean begin() {
-    LogBatch batch = new LogBatch(writer);
+    LogBatch batch =
+        new LogBatch(writer, window.isEmpty() ? Integer.MAX_VALUE : window.get().batchPagesMax());
     takeEmpty(batch);
     if (!queue.isEmpty() || witnessReady()) {
       if (writer.ensureSpace(1, 1, reserve)) {
@@ -186,7 +200,7 @@ public final class LogStream {
   /** Empty appends at the head of the queue never wait for space. */
   private void takeEmpty(LogBatch batch) {
     while (!queue.isEmpty() && !queue.peek().hasNext()) {
-      batch.ending.add(queue.poll());
+      batch.ending.add(queue.remove());
     }
   }
 
@@ -210,7 +224,7 @@ public final class LogStream {
       if (!all) {
         return;
       }
-      queue.poll();
+      queue.remove();
     }
   }
 
@@ -254,8 +268,10 @@ public final class LogStream {
   }
 
   private void write(LogBatch batch, Payload buffer, Runnable release) {
+    Runnable leaveWindow = window.isEmpty() ? () -> {} : window.get().started(batch.pages());
     Disk.Callback done =
         errno -> {
+          leaveWindow.run();
           buffer.release();
           release.run();
           written(batch, errno);

@@ -605,6 +605,17 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   @Override
+  @Internal
+  public boolean isBusyWithOthers() {
+    for (LogReplica part : parts.all()) {
+      if (part.isBusyWithOthers()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
   public long stalledNanos() {
     return parts.all().stream()
         .mapToLong(LogReplica::stalledNanos)

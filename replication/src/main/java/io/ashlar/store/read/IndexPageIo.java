@@ -109,7 +109,7 @@ public final class IndexPageIo implements NodeStore {
 
   @Override
   public void blockLive(long page, int units) {
-    segments.addLive(page, units);
+    segments.addLiveBlock(page, units);
   }
 
   @Override

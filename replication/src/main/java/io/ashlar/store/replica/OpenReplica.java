@@ -282,7 +282,7 @@ public final class OpenReplica {
         done,
         located -> {
           io.noteRead(this, located);
-          io.read(located, owner, observed);
+          io.read(this, located, owner, observed);
         });
   }
 

@@ -35,6 +35,12 @@ public interface ReplicaIo {
     read(located, done);
   }
 
+  /** The same, within the replica's fair share of the disk. */
+  @Internal
+  default void read(OpenReplica replica, BlockLookup located, IoOwner owner, ReadCallback done) {
+    read(located, owner, done);
+  }
+
   /** Reports a read that may be part of a scan. */
   default void noteRead(OpenReplica replica, BlockLookup located) {}
 

@@ -70,6 +70,7 @@ public final class Segments {
   /** Segments that were free at the start. Whether they were discarded is not stored. */
   private final BitSet inherited = new BitSet();
 
+  private DeadPages deadPages;
   private int discarding = -1;
   private int indexSegments;
   private long liveTotal;
@@ -86,6 +87,7 @@ public final class Segments {
   public Segments(int count, int segmentPages, int regionSegmentsMax) {
     this.regionSegments = Math.min(regionSegmentsMax, Format.segmentCountMax(segmentPages));
     this.segmentPages = segmentPages;
+    deadPages = new DeadPages(segmentPages, 0);
     states = new State[count];
     Arrays.fill(states, State.FREE);
     sequences = new long[count];
@@ -123,7 +125,7 @@ public final class Segments {
   }
 
   public long heapBytes() {
-    return (long) count() * NodeSizing.SEGMENT_BYTES;
+    return (long) count() * NodeSizing.SEGMENT_BYTES + deadPages.heapBytes();
   }
 
   /** The segments that are reserved for index pages, besides the fixed reserve. */
@@ -312,6 +314,7 @@ public final class Segments {
       check(liveUnits[segment] == 0, "segment %s freed with live units", segment);
       transition(segment, State.CLOSED, State.FREE);
       sequences[segment] = 0;
+      deadPages.forget(segment);
       free.add(segment);
       freed.set(segment);
     }
@@ -363,6 +366,32 @@ public final class Segments {
   public void addLive(long place, int units) {
     addUnits(segmentOf(place), units);
     liveTotal += units;
+  }
+
+  /** Like {@link #addLive}, for a block that a map gains or loses. */
+  @Internal
+  public void addLiveBlock(long pageNumber, int units) {
+    int segment = segmentOf(pageNumber);
+    addUnits(segment, units);
+    liveTotal += units;
+    if (Math.abs(units) == UNITS_PER_PAGE && states[segment] != State.OPEN) {
+      deadPages.flip(segment, pageOf((int) pageNumber));
+    }
+  }
+
+  /** Call after the replay, which also adds blocks to full segments. */
+  @Internal
+  public void trackDeadPages(long bytesMax) {
+    deadPages = new DeadPages(segmentPages, bytesMax);
+  }
+
+  /**
+   * Whether the block that fills this page is known to be dead. After the loss of an index page,
+   * cleaning must not skip anything, because it then releases what is left.
+   */
+  @Internal
+  public boolean isKnownDead(int segment, int page) {
+    return !indexPagesLost && deadPages.contains(segment, page);
   }
 
   private void addUnits(int segment, int units) {

@@ -64,6 +64,14 @@ final class ResyncThrottleTest {
   }
 
   @Test
+  void theLastReplicaIsCopiedAtFullSpeedBesideUsers() {
+    ResyncThrottle pace = new ResyncThrottle(0);
+    run(pace, 30, 1_000 * MILLI);
+    pace.setUrgent(true);
+    assertThat(run(pace, 5, 1_000 * MILLI)).isGreaterThan(250);
+  }
+
+  @Test
   void itBecomesFasterWhenUsersAreGone() {
     ResyncThrottle pace = new ResyncThrottle(0);
     run(pace, 20, 5 * MILLI);
