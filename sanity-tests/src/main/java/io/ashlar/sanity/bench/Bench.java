@@ -110,6 +110,13 @@ final class Bench {
       Workload workload, Target target, long sizeBytes, int seconds, List<String> options)
       throws IOException, InterruptedException {
     settle();
+    return measureAtOnce(workload, target, sizeBytes, seconds, options);
+  }
+
+  /** Without {@link #settle}, which would wait for a load beside it. */
+  static Sample measureAtOnce(
+      Workload workload, Target target, long sizeBytes, int seconds, List<String> options)
+      throws IOException, InterruptedException {
     List<String> command = workload.command(target, sizeBytes, seconds);
     command.addAll(options);
     double before = CpuTime.secondsOf(target.servers());

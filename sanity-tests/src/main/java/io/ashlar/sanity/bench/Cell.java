@@ -20,6 +20,16 @@ enum Cell {
   NEIGHBOUR("QD1 reads beside a neighbour's QD64 writes", "IOPS"),
   PGBENCH_8("pgbench, 8 clients", "TPS"),
   PGBENCH_1("pgbench, 1 client", "TPS"),
+  COMMIT_ALONE("A durable 4 KiB write every 5 ms", "IOPS"),
+  COMMIT_BESIDE_BULK("Those commits beside 1 MiB writes at QD16", "IOPS"),
+  COMMIT_BESIDE_REMOTE_BULK("Those commits beside such writes from another node", "IOPS"),
+  COMMIT_BESIDE_REMOTE_RANDOM(
+      "Those commits beside random writes at QD128 from another node", "IOPS"),
+  BULK_ALONE("1 MiB write, QD16", "MiB/s"),
+  BULK_BESIDE_COMMITS("1 MiB write, QD16, beside those commits", "MiB/s"),
+  RANDOM_ALONE("4 KiB random write, QD128", "IOPS"),
+  RANDOM_BESIDE_COMMITS("4 KiB random write, QD128, beside those commits", "IOPS"),
+  PGBENCH_BESIDE_BULK("pgbench, 1 client, beside 1 MiB writes at QD16 from another node", "TPS"),
   WIDE_READ("4 KiB random read, QD32, beyond the map cache", "IOPS"),
   WIDE_WRITE("4 KiB random write, QD32, beyond the map cache", "IOPS"),
   AGED_SCAN("1 MiB read, QD4, of randomly written data", "MiB/s"),
@@ -44,7 +54,15 @@ enum Cell {
   AGED_BACKUP("Disk reads to back up that GiB", "reads"),
   AGED_CATCH_UP("Disk reads to catch up with 1 GiB of scattered changes", "reads"),
   AGED_INCREMENT("Disk reads to back up those changes", "reads"),
-  DISCARD("Discarded after deleting 1 GiB", "%");
+  DISCARD("Discarded after deleting 1 GiB", "%"),
+  GAP_PEER_STOP("Longest write while a replica's node shuts down", "ms"),
+  GAP_PEER_UPGRADE("Longest write while a replica's daemon is upgraded", "ms"),
+  GAP_PEER_CRASH("Longest write while a replica's daemon crashes", "ms"),
+  GAP_PEER_POWER_LOSS("Longest write while a replica's node loses power", "ms"),
+  GAP_WITH_CONTROLLER("The same with the first controller", "ms"),
+  GAP_OWN_RESTART("Longest write while the attached node's daemon is restarted", "ms"),
+  GAP_OWN_TAKEOVER("Longest write while a successor takes over from it", "ms"),
+  GAP_OWN_CRASH("Longest write while it crashes", "ms");
 
   final String title;
   private final String unit;
@@ -60,7 +78,15 @@ enum Cell {
 
   /** Cells that need a second volume use two replicas only. fio's NBD engine has no O_DSYNC. */
   boolean appliesTo(Subject subject) {
+    if (isGap()) {
+      return subject == Subject.ASHLAR_3
+          || (subject == Subject.RELEASE_3 && this != GAP_OWN_TAKEOVER);
+    }
+    if (hasNeighbour() && this != PGBENCH_BESIDE_BULK) {
+      return subject == Subject.RAW || (subject.isVolume() && subject.replicas == 3);
+    }
     return switch (this) {
+      case PGBENCH_BESIDE_BULK -> subject.isVolume() && subject.replicas == 2;
       case NEIGHBOUR, APPEND, READ_BESIDE_SYNC, PGBENCH_1, FULL_WRITE, PGBENCH_8 ->
           subject == Subject.RAW || subject.replicas == 2;
       case COMMIT_SYNCS -> subject == Subject.ASHLAR_1; // up to 0.3.0, releases do not count syncs
@@ -89,6 +115,16 @@ enum Cell {
     };
   }
 
+  /** Whether {@link NeighbourTrials} has it. */
+  boolean hasNeighbour() {
+    return compareTo(COMMIT_ALONE) >= 0 && compareTo(PGBENCH_BESIDE_BULK) <= 0;
+  }
+
+  /** Whether {@link GapTrials} has it. */
+  boolean isGap() {
+    return compareTo(GAP_PEER_STOP) >= 0;
+  }
+
   /** Whether it runs on the cluster of {@link LargeTrials}. */
   boolean isLarge() {
     return compareTo(WIDE_READ) >= 0 && compareTo(RANDOM_REBUILD) <= 0;
@@ -113,6 +149,11 @@ enum Cell {
   Optional<Cell> baseline() {
     return switch (this) {
       case READ_BESIDE_SYNC, NEIGHBOUR -> Optional.of(READ_1);
+      case COMMIT_BESIDE_BULK, COMMIT_BESIDE_REMOTE_BULK, COMMIT_BESIDE_REMOTE_RANDOM ->
+          Optional.of(COMMIT_ALONE);
+      case BULK_BESIDE_COMMITS -> Optional.of(BULK_ALONE);
+      case RANDOM_BESIDE_COMMITS -> Optional.of(RANDOM_ALONE);
+      case PGBENCH_BESIDE_BULK -> Optional.of(PGBENCH_1);
       case RANDOM_REBUILD -> Optional.of(REBUILD);
       case WIDE_READ, LINKED_READ, CHAIN_READ -> Optional.of(READ_32);
       case WIDE_WRITE -> Optional.of(WRITE_32);

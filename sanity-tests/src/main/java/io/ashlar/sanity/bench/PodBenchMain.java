@@ -79,6 +79,13 @@ public final class PodBenchMain implements Callable<Integer> {
   int interleaved = 1;
 
   @Option(
+      names = "--gap-volumes",
+      paramLabel = "VOLUMES",
+      description =
+          "For the cells that measure a gap, write to so many volumes. Default: ${DEFAULT-VALUE}.")
+  int gapVolumes = 1;
+
+  @Option(
       names = "--delay",
       split = ",",
       paramLabel = "MS",
@@ -156,7 +163,8 @@ public final class PodBenchMain implements Callable<Integer> {
                 release,
                 diskProfile,
                 cells)
-            .interleaving(interleaved)) {
+            .interleaving(interleaved)
+            .withGapVolumes(gapVolumes)) {
       try {
         List<Entry> entries = prepare(testbed);
         warmUp(entries);
@@ -205,6 +213,7 @@ public final class PodBenchMain implements Callable<Integer> {
     checkRange("--warm-up", warmUpSeconds, 0, 600);
     delaysMillis.forEach(delay -> checkRange("--delay", delay, 0, 100));
     checkRange("--interleave", interleaved, 1, 32);
+    checkRange("--gap-volumes", gapVolumes, 1, 100);
     checkRange("--idle", idleVolumes, 0, 110);
     checkRange("--size", sizeMebibytes, 32, 65_536);
     if (cells.stream().noneMatch(cell -> subjects.stream().anyMatch(cell::appliesTo))) {

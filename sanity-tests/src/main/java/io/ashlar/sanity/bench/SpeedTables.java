@@ -25,6 +25,7 @@ final class SpeedTables {
         + table("Speed ratio", "%.2f", results, ratios(results))
         + table(
             "Of the same alone, cached, unlinked or in order", "%.2f", results, fractions(results))
+        + table("Median latency (µs)", "%,.0f", results, figures(results, Sample::p50Micros))
         + table("p99 latency (µs)", "%,.0f", results, figures(results, Sample::p99Micros))
         + table("CPU per I/O (µs)", "%,.1f", results, figures(results, Sample::cpuMicros))
         + table(COSTS, "%.2f", costs, figures(costs, Sample::operations));

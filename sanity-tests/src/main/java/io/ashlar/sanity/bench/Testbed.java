@@ -45,7 +45,10 @@ final class Testbed implements AutoCloseable {
   private final Map<String, Target> targets = new HashMap<>();
   private final Map<Subject, LargeTrials> large = new EnumMap<>(Subject.class);
   private final Map<Subject, Pgbench> databases = new EnumMap<>(Subject.class);
+  private final Map<Subject, NeighbourTrials> neighbours = new EnumMap<>(Subject.class);
+  private final Map<Subject, GapTrials> gaps = new EnumMap<>(Subject.class);
   private int interleaved = 1;
+  private int gapVolumes = 1;
 
   /**
    * @param precondition whether to overwrite the nodes' disks first; see {@link Bench#fill(int)}
@@ -64,7 +67,7 @@ final class Testbed implements AutoCloseable {
     this.top = top;
     this.folder = folder;
     this.sizeBytes = sizeBytes;
-    this.diskBytes = DATABASE_BYTES + 8 * sizeBytes;
+    this.diskBytes = DATABASE_BYTES + 10 * sizeBytes;
     this.diskProfile = diskProfile;
     this.precondition = precondition && diskProfile.equals(UNTHROTTLED);
     this.peers = new Peers(folder.resolve("peers"), sizeBytes);
@@ -111,6 +114,20 @@ final class Testbed implements AutoCloseable {
   Testbed interleaving(int volumes) {
     interleaved = volumes;
     return this;
+  }
+
+  /** So many volumes are attached to the client's node while a gap is measured. */
+  Testbed withGapVolumes(int volumes) {
+    gapVolumes = volumes;
+    return this;
+  }
+
+  GapTrials gaps(Subject subject) {
+    return gaps.computeIfAbsent(subject, _ -> new GapTrials(this, subject, gapVolumes));
+  }
+
+  NeighbourTrials neighbours(Subject subject) {
+    return neighbours.computeIfAbsent(subject, _ -> new NeighbourTrials(this, subject));
   }
 
   AgedTrials aged(Subject subject) {

@@ -52,6 +52,10 @@ interface Trial {
       case AGED_REBUILD, AGED_BACKUP, AGED_CATCH_UP, AGED_INCREMENT ->
           testbed.aged(subject).reads(cell);
       case DISCARD -> testbed.costs(subject).discarded();
+      default ->
+          cell.isGap()
+              ? testbed.gaps(subject).prepare(cell)
+              : testbed.neighbours(subject).prepare(cell);
     };
   }
 
