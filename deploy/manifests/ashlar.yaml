@@ -2060,7 +2060,7 @@ spec:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: node}
   updateStrategy:
     type: RollingUpdate
-    rollingUpdate: {maxUnavailable: 1}
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
   minReadySeconds: 10
   template:
     metadata:
@@ -2129,6 +2129,7 @@ spec:
             - --timing=default
             - --resync-rate=0
           env:
+            - {name: ASHLAR_CACHE_DIR, value: /var/lib/ashlar/cache}
             - {name: ASHLAR_MAP_CACHE, value: auto}
             - {name: ASHLAR_FRONT_END, value: auto}
             - {name: ASHLAR_BALANCE_RATE, value: "64M"}

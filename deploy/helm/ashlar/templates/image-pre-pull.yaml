@@ -1,6 +1,6 @@
 {{- /*
 The kubelet pulls a new pod's image only after the old pod has stopped, and the node's volumes would stall meanwhile. These
-hooks pull it first. A Job waits for the pods, and skips nodes that are down.
+hooks pull it first, and record its start-up cache. A Job waits for the pods, and skips nodes that are down.
 */}}
 {{- $wanted := toString (dig "enabled" "auto" (.Values.imagePrePull | default dict)) }}
 {{- if and .Release.IsUpgrade (eq $wanted "auto") }}
@@ -13,7 +13,7 @@ hooks pull it first. A Job waits for the pods, and skips nodes that are down.
 {{- $rules := dict
   "Role" (list
     (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "list"))
-    (dict "apiGroups" (list "security.openshift.io") "resources" (list "securitycontextconstraints") "resourceNames" (list "nonroot-v2") "verbs" (list "use")))
+    (dict "apiGroups" (list "security.openshift.io") "resources" (list "securitycontextconstraints") "resourceNames" (list "nonroot-v2" "privileged") "verbs" (list "use")))
   "ClusterRole" (list (dict "apiGroups" (list "") "resources" (list "nodes") "verbs" (list "get"))) }}
 {{- include "ashlar.hookAccount" (dict "root" . "name" "ashlar-image-pre-pull" "hook" "pre-upgrade" "rules" $rules) }}
 ---
@@ -41,6 +41,30 @@ spec:
       terminationGracePeriodSeconds: 0
       securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
       {{- include "ashlar.onStorageNodes" . | nindent 6 }}
+      initContainers:
+        - name: record
+          {{- include "ashlar.image" . | nindent 10 }}
+          args: [node, --node-id=$(NODE_NAME), --state-dir={{ .Values.node.dataDir }}/node, --tls-ca=/var/run/secrets/ashlar.io/ca.crt]
+          env:
+            - {name: ASHLAR_RECORD_ONLY, value: "1"}
+            - {name: ASHLAR_CACHE_DIR, value: {{ .Values.node.dataDir }}/cache}
+            - name: NODE_NAME
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            {{- with .Values.node.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          # As the daemon, whose directory it writes.
+          securityContext: {privileged: true, runAsNonRoot: false, runAsUser: 0, readOnlyRootFilesystem: true}
+          volumeMounts:
+            - {name: data, mountPath: {{ .Values.node.dataDir }}}
+            - {name: identity, mountPath: /var/run/secrets/ashlar.io, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: data
+          hostPath: {path: {{ .Values.node.dataDir }}, type: DirectoryOrCreate}
+        - name: identity
+          configMap: {name: ashlar-ca, optional: true}
+        - {name: tmp, emptyDir: {}}
       containers:
         - name: pull
           {{- include "ashlar.image" . | nindent 10 }}

@@ -1,3 +1,18 @@
+{{- $overlap := toString (.Values.node.overlapUpgrades | default false) }}
+{{- $overlaps := ne $overlap "false" }}
+{{- $surges := eq $overlap "always" }}
+{{- if $overlaps }}
+{{- if or .Values.node.registrar.enabled .Values.node.livenessProbe.enabled }}
+{{- fail "node.overlapUpgrades needs node.registrar.enabled=false and node.livenessProbe.enabled=false: two of each would collide." }}
+{{- end }}
+{{- /* Only pods that have the value can hand over, and stay ready while their successor waits for a resync. */}}
+{{- with lookup "apps/v1" "DaemonSet" .Release.Namespace "ashlar-node" }}
+{{- $finished := eq (int .status.updatedNumberScheduled) (int .status.desiredNumberScheduled) }}
+{{- $surging := ne (toString (dig "updateStrategy" "rollingUpdate" "maxSurge" 0 .spec)) "0" }}
+{{- $surges = and (contains "ASHLAR_TAKE_OVER" (toJson .spec.template)) (or $finished $surging) }}
+{{- end }}
+{{- end }}
+{{- $http := ternary (toString .Values.node.httpPort) "http" $overlaps -}}
 # May do nothing in the API: its token only proves to the controllers which node it is on.
 apiVersion: v1
 kind: ServiceAccount
@@ -21,7 +36,7 @@ spec:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: node}
   updateStrategy:
     type: RollingUpdate
-    rollingUpdate: {maxUnavailable: 1}
+    rollingUpdate: {{ ternary "{maxSurge: 1, maxUnavailable: 0}" "{maxSurge: 0, maxUnavailable: 1}" $surges }}
   minReadySeconds: 10
   template:
     metadata: {{- include "ashlar.podMetadata" (dict "root" . "component" "node" "values" .Values.node) | nindent 6 }}
@@ -90,6 +105,10 @@ spec:
             {{- if ne .Values.node.heap "auto" }}
             - {name: ASHLAR_HEAP, value: {{ .Values.node.heap }}}
             {{- end }}
+            {{- if $overlaps }}
+            - {name: ASHLAR_TAKE_OVER, value: /tmp/started}
+            {{- end }}
+            - {name: ASHLAR_CACHE_DIR, value: {{ .Values.node.dataDir }}/cache}
             - {name: ASHLAR_MAP_CACHE, value: {{ .Values.node.mapCache | default "auto" }}}
             - {name: ASHLAR_FRONT_END, value: {{ .Values.node.frontEnd | default "auto" }}}
             - {name: ASHLAR_BALANCE_RATE, value: {{ hasKey .Values.node "balanceRate" | ternary .Values.node.balanceRate "64M" | quote }}}
@@ -115,10 +134,12 @@ spec:
             {{- with .Values.node.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+          {{- if not $overlaps }}
           ports:
             - {name: http, containerPort: {{ .Values.node.httpPort }}, hostPort: {{ .Values.node.httpPort }}}
             - {name: agent, containerPort: {{ .Values.node.agentPort }}, hostPort: {{ .Values.node.agentPort }}}
             - {name: replication, containerPort: {{ .Values.node.replicationPort }}, hostPort: {{ .Values.node.replicationPort }}}
+          {{- end }}
           # For mounts, block devices, kernel modules and io_uring.
           securityContext:
             privileged: true
@@ -126,20 +147,29 @@ spec:
           # A first start waits for a controller, and for its certificate.
           # A restart would not shorten a long log replay. The sidecar's probe needs the CSI socket, which opens last.
           startupProbe:
+            {{- if $overlaps }}
+            # The predecessor would answer on the port.
+            exec: {command: [test, -e, /tmp/started]}
+            {{- else }}
             httpGet: {path: "/healthz{{ if not .Values.node.livenessProbe.enabled }}?starting=ok{{ end }}", port: http}
+            {{- end }}
             periodSeconds: 2
-            failureThreshold: 300
+            failureThreshold: {{ ternary 3000 300 $overlaps }}
           # With the sidecar it is this container that is started anew, if the CSI socket does not answer.
           livenessProbe:
-            httpGet: {path: "/healthz?starting=ok", port: {{ if .Values.node.livenessProbe.enabled }}{{ .Values.node.livenessProbe.port }}{{ else }}http{{ end }}}
+            httpGet: {path: "/healthz?starting=ok", port: {{ if .Values.node.livenessProbe.enabled }}{{ .Values.node.livenessProbe.port }}{{ else }}{{ $http }}{{ end }}}
             periodSeconds: 10
             # A daemon that is short of CPU is slow to respond, and a restart would stall all its volumes.
             timeoutSeconds: 15
             failureThreshold: 6
           # Ready once replicas have resynced, so that a rollout never stops the last in-sync one.
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: /readyz, port: {{ $http }}}
             periodSeconds: 3
+            {{- if $overlaps }}
+            # The rollout would delete an old pod that its successor makes unready, and go on to the next node.
+            failureThreshold: 1000000
+            {{- end }}
           resources: {{- toYaml .Values.node.resources | nindent 12 }}
           volumeMounts:
             # Both ways: a device outlives the pod that made it, and pods see what is mounted for them.

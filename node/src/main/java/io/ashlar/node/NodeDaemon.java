@@ -40,6 +40,7 @@ final class NodeDaemon implements AutoCloseable {
   private final DiskMoves moves;
   private final AgentServer agent;
   private final LocalEndpoints endpoints;
+  private final Telemetry telemetry;
 
   static NodeDaemon start(NodeConfig config) throws IOException, InterruptedException {
     AtomicReference<ClusterConnections> connected = new AtomicReference<>();
@@ -60,7 +61,7 @@ final class NodeDaemon implements AutoCloseable {
     Opening<String> codecs = Opening.begin("codecs-loading", NativeCodecs::load);
     DiskMoves.requireNotSuperseded(config.stateDir(), config.node());
     this.node = new NodeResources(config);
-    Telemetry telemetry = new Telemetry(node);
+    this.telemetry = new Telemetry(node);
     Probes probes = new Probes(config, telemetry);
     PendingDisks pendingDisks = new PendingDisks(node);
     this.cluster = new ClusterConnections(node, telemetry, pendingDisks.memory, VERSION);
@@ -112,6 +113,10 @@ final class NodeDaemon implements AutoCloseable {
     }
   }
 
+  boolean hasHungDisk() {
+    return telemetry.progress.hasStalledDisk();
+  }
+
   /** Exercises the data path while an AOT cache is recorded. */
   void rehearse() throws IOException, InterruptedException {
     Rehearsal.run(
@@ -141,6 +146,7 @@ final class NodeDaemon implements AutoCloseable {
       devices.removeForHostShutdown();
     }
     mounts.close();
+    engine.pools.checkpointWhileServing();
     agent.close();
     moves.close();
     devices.close();

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /**
- * Entry point of the node daemon. Exit codes: 0 ended, 1 could not start, 2 wrong usage, 99 the
- * machine lacks a listen address.
+ * Entry point of the node daemon. Exit codes: 0 ended, 1 could not start, 2 wrong usage, 98 a
+ * successor takes over, 99 the machine lacks a listen address.
  */
 public final class NodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
@@ -113,6 +113,7 @@ public final class NodeMain {
                       daemon.close();
                       ended.countDown();
                     }));
+    Succession.started(config.stateDir(), daemon::hasHungDisk);
     ended.await();
   }
 }

@@ -249,6 +249,19 @@ final class Pools implements DiskClasses, AutoCloseable {
     return paths;
   }
 
+  /** Leaves little for the last checkpoint, during which the volumes stall. */
+  void checkpointWhileServing() {
+    try {
+      finish(
+          RunningPool::checkpointWhileServing,
+          CHECKPOINT_TIMEOUT,
+          "disks_prepared",
+          "disks_not_prepared");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   @Override
   public synchronized void close() {
     closed = true;

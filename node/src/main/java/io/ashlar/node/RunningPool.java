@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /** One disk class of this node: its disks, their replicas, and the loop that owns both. */
 record RunningPool(String diskClass, DataLoop loop, NodeDisks disks, ReplicaHost replicas) {
@@ -31,18 +32,27 @@ record RunningPool(String diskClass, DataLoop loop, NodeDisks disks, ReplicaHost
 
   /** After {@link #park}: leaves nothing to replay at the next start. */
   CompletableFuture<Void> checkpoint() {
+    return onEachStore(LogStore::park);
+  }
+
+  CompletableFuture<Void> checkpointWhileServing() {
+    return onEachStore(LogStore::checkpointIfChanged);
+  }
+
+  private CompletableFuture<Void> onEachStore(BiConsumer<LogStore, Runnable> step) {
     return CompletableFuture.supplyAsync(
             () ->
                 disks.pool().stores().stream()
-                    .map(RunningPool::checkpointOf)
+                    .map(store -> start(step, store))
                     .toArray(CompletableFuture<?>[]::new),
             loop)
         .thenCompose(CompletableFuture::allOf);
   }
 
-  private static CompletableFuture<Void> checkpointOf(LogStore store) {
+  private static CompletableFuture<Void> start(
+      BiConsumer<LogStore, Runnable> step, LogStore store) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    store.park(() -> done.complete(null));
+    step.accept(store, () -> done.complete(null));
     return done;
   }
 

@@ -45,7 +45,8 @@ final class StateDir implements AutoCloseable {
     Files.createDirectories(path);
     FileChannel channel =
         FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    FileLock lock = lock(channel, path);
+    Optional<FileLock> takenOver = Succession.takeOver(path, channel);
+    FileLock lock = takenOver.isPresent() ? takenOver.get() : lock(channel, path);
     return new StateDir(path, channel, lock, idOf(path.resolve("id"), rng));
   }
 

@@ -107,6 +107,12 @@ public final class ProgressMonitor implements HeartbeatListener {
     return new StorageHealth(disks.size(), lost, problems, network).response();
   }
 
+  public boolean hasStalledDisk() {
+    return disks.values().stream()
+        .flatMap(DiskWatch::problems)
+        .anyMatch(it -> it.condition() == DependencyProblem.Condition.STALLED);
+  }
+
   public void addTimings(NodeStatsReply.Builder reply) {
     disks.forEach((id, watch) -> reply.putDiskTimings(id, watch.timing()));
   }
