@@ -76,7 +76,9 @@ final class Neighbours {
             .map(i -> requests[(int) i] - before[(int) i])
             .summaryStatistics();
     cluster.expect(shares.getMin() > 0, "a neighbour starves");
-    cluster.atMost("the largest share", shares.getMax(), 2.0 * shares.getMin() + load.depth);
+    // A sequential reader keeps its replica for a while, and that may be behind a slow link.
+    double spread = load == Load.LARGE_READS ? 4 : 2;
+    cluster.atMost("the largest share", shares.getMax(), spread * shares.getMin() + load.depth);
     busy.forEach(LiveVolume::stopLoad);
     busy.forEach(it -> it.awaitRequests(60));
     cluster.atMost("evictions", cluster.logged("member_removed"), 0);

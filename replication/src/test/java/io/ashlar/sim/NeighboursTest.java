@@ -15,6 +15,7 @@ final class NeighboursTest {
   @CsvSource({
     "CLOUD, TEN_GIGABIT, LARGE_WRITES, 3, false",
     "NVME, GIGABIT, LARGE_WRITES, 1, true",
+    "CONSUMER_SSD, GIGABIT, LARGE_READS, 2, false",
     "CLOUD, TEN_GIGABIT, RANDOM_READS, 2, true"
   })
   void aLightVolumeIsServedFirst(

@@ -152,7 +152,7 @@ public enum Feature {
   /** A coordinator asks for credit from the reserve of a full pool. */
   POOL_RESERVE(7),
 
-  /** The response to a write says that other volumes use the replica's disk. */
+  /** Responses to writes and lease renewals say that other volumes use the replica's disk. */
   SHARING_NOTICES(7),
 
   /** A target keeps old tombstones in bundles, and frequent deletions share one sweep. */

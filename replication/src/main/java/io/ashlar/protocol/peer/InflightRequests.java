@@ -3,6 +3,7 @@ package io.ashlar.protocol.peer;
 import io.ashlar.protocol.internal.ReadLoad;
 import io.ashlar.protocol.internal.SharingNotice;
 import io.ashlar.store.internal.AdaptiveWindow;
+import io.ashlar.store.internal.DiskSharing;
 import io.ashlar.wire.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,6 +24,10 @@ final class InflightRequests {
    * fair.
    */
   private static final long SHARED_TARGET_NANOS = 5_000_000;
+
+  /** The same for reads from another node, which also wait for the device. */
+  private static final long SHARED_READ_TARGET_NANOS =
+      SHARED_TARGET_NANOS + DiskSharing.QUEUE_NANOS;
 
   /** What a write costs besides its blocks. */
   private static final int WRITE_OVERHEAD_BLOCKS = 3;
@@ -54,6 +59,9 @@ final class InflightRequests {
 
   /** The lowest latency on this connection. */
   private long roundTripNanos = Long.MAX_VALUE;
+
+  /** Whether other volumes' traffic waits behind the responses to reads. */
+  boolean sharesReads;
 
   /** Of reads, writes and syncs; cumulative. */
   long ioResponses;
@@ -108,6 +116,9 @@ final class InflightRequests {
     roundTripNanos = Math.min(roundTripNanos, now - entry.sentAt);
     if (isWrite(entry) && hasSharedDetail(response)) {
       writes.completed(entry.blocks, now - entry.sentAt, 2 * roundTripNanos + SHARED_TARGET_NANOS);
+    } else if (entry.window == reads && sharesReads) {
+      reads.completed(
+          entry.blocks, now - entry.sentAt, 2 * roundTripNanos + SHARED_READ_TARGET_NANOS);
     } else if (entry.window != null) {
       entry.window.completed(entry.blocks, now - entry.sentAt);
     }

@@ -240,6 +240,10 @@ public final class MemberLink {
     link.send(request);
   }
 
+  void setSharesReads(boolean shared) {
+    inflight.sharesReads = shared;
+  }
+
   void received(Message response, long now) {
     lastResponseAt = now;
     if (inflight.isSharingNotice(response)) {

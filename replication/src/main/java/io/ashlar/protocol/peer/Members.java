@@ -16,6 +16,7 @@ import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.internal.SharingNotice;
 import io.ashlar.protocol.internal.StopNotice;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Done;
@@ -302,6 +303,10 @@ public final class Members {
               member.lease().roundTripTook(at - now);
               member.credit().renewed();
               member.credit().granted(done.granted());
+              // Local reads wait only in the store's fair queue.
+              member.setSharesReads(
+                  done.detail() == SharingNotice.SHARED_AT_RENEWAL
+                      && !member.member().node().equals(localNode()));
               if (done.detail() > 0) {
                 listener.corruptionReported(member, done.detail() - 1);
               }

@@ -4,6 +4,7 @@ import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Version;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.internal.SharingNotice;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.wire.Message.Outcome;
 import io.ashlar.wire.Message.Refused;
@@ -74,6 +75,8 @@ public final class LeaseGrantor {
     }
     session.grant();
     OptionalLong damaged = store.damagedExtent();
-    session.done(renew.request(), Outcome.OK, damaged.isPresent() ? damaged.getAsLong() + 1 : 0);
+    long notice = store.isBusyWithOthers() ? SharingNotice.SHARED_AT_RENEWAL : 0;
+    session.done(
+        renew.request(), Outcome.OK, damaged.isPresent() ? damaged.getAsLong() + 1 : notice);
   }
 }
