@@ -55,6 +55,7 @@ final class Administrator {
       EnumSet.of(
           FindingCode.REBUILD_NEEDS_NODE,
           FindingCode.REPLICAS_MISSING,
+          FindingCode.MEMBERS_SHARE_NODE,
           FindingCode.VOLUME_BLOCKED,
           FindingCode.NO_SPACE_TO_REBUILD,
           FindingCode.DRAIN_BLOCKED);

@@ -259,7 +259,9 @@ final class ModelMovers implements NodeChannels {
       return interrupted(job, "the volume is fenced");
     }
     if (!coordinator.isServing()) {
-      return State.RUNNING;
+      boolean stalled =
+          world.slow.isEmpty() && waits.merge(job.spec.getId(), 1, Integer::sum) > STALL_ROUNDS;
+      return stalled ? interrupted(job, "too few replicas respond") : State.RUNNING;
     }
     world.exclusively(coordinator::close);
     return State.DONE;

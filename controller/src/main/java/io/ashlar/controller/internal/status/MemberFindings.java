@@ -41,8 +41,9 @@ final class MemberFindings {
         FindingCode.MEMBERS_SHARE_NODE,
         "Node %s holds the only data of %d members of one application, so its loss can end their quorum."
             .formatted(node, members.size()),
-        "They part by themselves once another node is eligible and has space. If they are not"
-            + " members of one application, label their claims ashlar.io/member-group=none.",
+        "Unless rebalancing is off, they part once a node without a member is eligible and has"
+            + " space. If there is none, add one. If they are not members of one application,"
+            + " label their claims ashlar.io/member-group=none.",
         "ashlar node list",
         members,
         members.size());
