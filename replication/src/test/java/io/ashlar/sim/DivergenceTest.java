@@ -82,7 +82,8 @@ final class DivergenceTest {
 
   @Test
   void aReplicaWithLaterWritesIsNoEarlierState() {
-    write(0, 8);
+    write(0, 1);
+    write(EXTENT_BLOCKS, 1); // in another extent, so that the hole cannot be a discard
     forget(1, 0, 1);
 
     assertThat(compare().certainReplica()).isEmpty();
