@@ -64,6 +64,7 @@
     <logback.version>1.6.8</logback.version>
     <!-- JUnit 5 is the project's choice; 6 exists. -->
     <junit.version>5.14.4</junit.version>
+    <kafka.version>4.4.0</kafka.version>
     <mockito.version>5.24.0</mockito.version>
     <archunit.version>1.5.0</archunit.version>
     <!-- The newest one for Jackson 2. -->
@@ -700,6 +701,24 @@
         <dependency>
           <groupId>org.awaitility</groupId>
           <artifactId>awaitility</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- The broker and the clients that a scenario runs on a volume. -->
+    <profile>
+      <id>kafka</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka_2.13</artifactId>
+          <version>${kafka.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka-tools</artifactId>
+          <version>${kafka.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>
