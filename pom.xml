@@ -27,7 +27,8 @@
     <module>sanity-tests</module>
   </modules>
 
-  <!-- Every version is pinned here and nowhere else. A comment says why where one is not the newest. -->
+  <!-- Every version is pinned here and nowhere else. A comment says why where one is not the newest.
+       Dependabot proposes updates. A new minor version also needs the checks that its comment names. -->
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -36,13 +37,15 @@
     <ashlar.version>${project.version}</ashlar.version>
 
     <grpc.version>1.85.1</grpc.version>
-    <!-- The newest generator whose executables are published. -->
+    <!-- Older than the runtime, which supports its code. A newer one needs published executables for amd64 and arm64. -->
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.21.Final</netty.version>
     <guava.version>33.8.0-jre</guava.version>
     <jna.version>5.19.1</jna.version>
+    <!-- Metric names are a released interface. 1.18 awaits the checks monitoring and compatibility. -->
     <micrometer.version>1.17.2</micrometer.version>
+    <!-- Decodes stored blocks, and has no known advisory. 1.14 awaits the checks compression and compatibility. -->
     <lz4.version>1.13.0</lz4.version>
     <!-- The newest one that is all JNI: later ones take half a second of the data loop at first use. -->
     <zstd.version>1.5.7-16</zstd.version>
@@ -50,13 +53,18 @@
     <azure-sdk.version>1.3.8</azure-sdk.version>
     <!-- The BOM's version does not resolve, and later ones need a newer azure-core. -->
     <azure-http.version>1.1.4</azure-http.version>
+    <!-- Holds the embedded metadata store. 3.54 awaits the checks cluster-stores and compatibility. -->
     <sqlite.version>3.51.1.0</sqlite.version>
+    <!-- Writes the stored records. 2.23 awaits the check compatibility. -->
     <jackson.version>2.22.4</jackson.version>
-    <!-- The newest one with a client on the JDK's HTTP; that of 8.0.0 needs Vert.x 5, which is not published whole. -->
+    <!-- Only an indirect dependency. This patch of its line fixes CVE-2026-83557 and CVE-2026-19032. -->
+    <jackson3.version>3.1.6</jackson3.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <!-- The newest one with a client on the JDK's HTTP; that of 8.0.0 needs Vert.x 5, which is not published whole. -->
     <kubernetes-client.version>7.8.0</kubernetes-client.version>
-    <!-- The newest one of which all parts are published. -->
+    <!-- Writes the certificates. 1.87 awaits the checks of rotation and of released data. -->
     <bouncycastle.version>1.86</bouncycastle.version>
+    <!-- Serves the API, and has no known advisory. 7.3 awaits the checks bad-input and web-ui. -->
     <javalin.version>7.2.3</javalin.version>
     <jetty.version>12.1.15</jetty.version>
     <picocli.version>4.7.7</picocli.version>
@@ -172,6 +180,16 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson3.version}</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
