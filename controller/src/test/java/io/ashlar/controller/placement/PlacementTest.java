@@ -63,6 +63,16 @@ final class PlacementTest {
   }
 
   @Test
+  void anEmptyNodeDoesNotGetEveryRebuild() {
+    Candidate empty = node("empty", "", 90, 0);
+    Candidate used = node("used", "", 60, 30);
+    Candidate receiving = new Candidate(empty.node(), 20 * GIB, 1, 20 * GIB);
+
+    assertThat(names(placement.plan(copies(1), List.of(empty, used)))).containsExactly("empty");
+    assertThat(names(placement.plan(copies(1), List.of(receiving, used)))).containsExactly("used");
+  }
+
+  @Test
   void theFirstCopyIsLocal() {
     PlacementRequest request =
         new PlacementRequest(
