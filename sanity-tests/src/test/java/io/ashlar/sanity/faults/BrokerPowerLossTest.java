@@ -1,6 +1,7 @@
 package io.ashlar.sanity.faults;
 
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * log what was acknowledged outside the volume.
  */
 @Scenario
-@Check(name = "brokers", tier = Tier.NIGHTLY)
+@Check(name = "brokers", tier = Tier.NIGHTLY, covers = FRONT_ENDS)
 final class BrokerPowerLossTest {
   private static final String FIRST = "node1";
   private static final String SECOND = "node2";

@@ -2,6 +2,8 @@ package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
+import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_DAEMON;
 
 import io.ashlar.sanity.compat.Release;
 import io.ashlar.sanity.internal.checks.Check;
@@ -20,7 +22,8 @@ import org.junit.jupiter.api.function.Executable;
     name = "kubernetes-gaps",
     tier = Tier.BENCHMARK,
     needs = Need.KUBERNETES,
-    kubernetes = "--plain --default-timings")
+    kubernetes = "--plain --default-timings",
+    covers = {FAILOVER, NODE_DAEMON})
 final class KubernetesGapsBenchmark extends KubernetesScenario {
   private List<Writer> writers;
 
