@@ -39,6 +39,8 @@ final class Divergence {
   /** A source first. */
   private final List<LiveVolume> volumes = new ArrayList<>();
 
+  private final Set<LiveNode> forgetful = new HashSet<>();
+
   private LiveVolume volume;
   private long ids;
 
@@ -102,7 +104,9 @@ final class Divergence {
   /** Each chosen replica gets back what an extent held some writes ago. */
   private void forgetWrites() {
     for (int count = 1 + rng.nextInt(3); count > 0; count--) {
-      ReplicaStore store = volume.store(nodes.get(rng.nextInt(nodes.size())));
+      LiveNode node = nodes.get(rng.nextInt(nodes.size()));
+      forgetful.add(node);
+      ReplicaStore store = volume.store(node);
       long first = EXTENTS[rng.nextInt(EXTENTS.length)] * EXTENT_BLOCKS;
       BlockRun old = read(store, first);
       churn(rng.nextInt(6));
@@ -171,13 +175,26 @@ final class Divergence {
   /** Writes and resyncs only ever remove differences. */
   private void expectDifferences() {
     int before = differingBlocks();
-    long idle = compare(false).differingBlocks();
+    ComparisonProgress found = compare(false);
+    expectNoAdviceForStaleReplica(found);
+    long idle = found.differingBlocks();
     cluster.expect(idle == before, "I42: %d blocks differ, not %d".formatted(before, idle));
     long loaded = compare(true).differingBlocks();
     int after = differingBlocks();
     cluster.expect(
         after <= loaded && loaded <= before,
         "I42: %d blocks differed at first and %d at last, not %d".formatted(before, after, loaded));
+  }
+
+  /** The status advises keeping the replica that lacks the fewest blocks. */
+  private void expectNoAdviceForStaleReplica(ComparisonProgress found) {
+    if (forgetful.size() > 1) {
+      return;
+    }
+    long stale = found.sides().get(nodes.indexOf(forgetful.iterator().next())).missingBlocks();
+    cluster.expect(
+        found.sides().stream().allMatch(it -> it.missingBlocks() <= stale),
+        "the only stale replica seems to lack less than a current one: " + found);
   }
 
   private ComparisonProgress compare(boolean disturbed) {

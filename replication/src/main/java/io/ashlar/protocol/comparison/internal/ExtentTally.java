@@ -93,7 +93,9 @@ final class ExtentTally {
   private void blameHole(int withHole, int withData, int block, long dataVersion) {
     long holeExtent = indexes.get(withHole).layers().version();
     long dataExtent = beingWritten ? holeExtent : indexes.get(withData).layers().version();
-    boolean mayBeDiscard = holeExtent > dataVersion && holeExtent >= dataExtent;
+    // A clone's extent has no version for what it inherits, or for a discard in its source.
+    boolean inherited = indexes.get(withData).layers().version() < dataVersion;
+    boolean mayBeDiscard = (inherited || holeExtent > dataVersion) && holeExtent >= dataExtent;
     if (mayBeDiscard) {
       missingMasks[withData] |= 1L << block;
     }

@@ -70,6 +70,13 @@ final class ExtentTallyTest {
   }
 
   @Test
+  void aCloneCannotTellWhetherItsSourceMissedAWriteOrADiscard() {
+    assertThat(tallyOfHole(Version.NONE, Version.NONE).sides())
+        .extracting(Side::missingBlocks)
+        .containsExactly(1L, 1L);
+  }
+
+  @Test
   void aLaterWriteToBothLeavesItOpenWhichOneMissedAChange() {
     assertThat(tallyOfHole(NEW, NEW).sides())
         .extracting(Side::missingBlocks)
