@@ -28,6 +28,8 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     TARGETS("ClusterSimMain", "runTargetsSeed", 20),
     DIVERGENCE("ClusterSimMain", "runDivergenceSeed", 10),
     IDENTITY("ClusterSimMain", "runIdentitySeed", 5),
+    AGED("ClusterSimMain", "runAgedSeed", 20),
+    QUARANTINES("ClusterSimMain", "runQuarantinesSeed", 20),
     CLUSTER("ClusterSimMain", "runSeed", 5);
 
     private final String className;

@@ -146,6 +146,16 @@ public final class ClusterSimMain {
     run(seed, Preset.DIVERGENCE);
   }
 
+  static void runAgedSeed(long seed) {
+    captureLog(false);
+    run(seed, Preset.AGED);
+  }
+
+  static void runQuarantinesSeed(long seed) {
+    captureLog(false);
+    run(seed, Preset.QUARANTINES);
+  }
+
   static void runExpandSeed(long seed) {
     captureLog(false);
     run(seed, Preset.EXPAND);
