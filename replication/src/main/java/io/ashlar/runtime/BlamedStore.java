@@ -127,6 +127,12 @@ record BlamedStore(ReplicaStore store, Culprit culprit) implements ReplicaStore 
   }
 
   @Override
+  @Internal
+  public long snapshotStoredBytes() {
+    return store.snapshotStoredBytes();
+  }
+
+  @Override
   public long snapshotBlocks() {
     return store.snapshotBlocks();
   }

@@ -569,6 +569,12 @@ final class ClonedStore implements ReplicaStore {
   }
 
   @Override
+  @Internal
+  public long snapshotStoredBytes() {
+    return own.snapshotStoredBytes();
+  }
+
+  @Override
   public long snapshotBlocks() {
     return own.snapshotBlocks();
   }

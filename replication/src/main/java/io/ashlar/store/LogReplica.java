@@ -522,6 +522,13 @@ public final class LogReplica implements ReplicaStore {
   }
 
   @Override
+  @Internal
+  public long snapshotStoredBytes() {
+    long units = content.maps().stream().mapToLong(VolumeMap::storedUnits).sum();
+    return units * NodeWord.UNIT_BYTES - storedBytes();
+  }
+
+  @Override
   public long snapshotBlocks() {
     return content.snapshots().mappedBlocks();
   }

@@ -2,6 +2,7 @@ package io.ashlar.store;
 
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.TailEntry;
+import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.BlockPositions;
@@ -160,6 +161,12 @@ public interface ReplicaStore {
 
   /** Data blocks that only snapshots reference. */
   long snapshotBlocks();
+
+  /** What those blocks take on the disks, after compression. */
+  @Internal
+  default long snapshotStoredBytes() {
+    return snapshotBlocks() * Blocks.BLOCK_BYTES;
+  }
 
   /**
    * The disk bytes that deleting one snapshot would free, by its number. Does no I/O: a snapshot

@@ -295,6 +295,7 @@ final class SnapshotRun {
   }
 
   private void checkSpace() {
+    assertThat(replica.storedBytes() + replica.snapshotStoredBytes()).isEqualTo(storedBytes());
     assertThat(fixture.store.segments().liveTotal())
         .as("live units")
         .isEqualTo(StoreProbe.liveUnits(fixture.store));

@@ -85,6 +85,7 @@ final class ControlMapping {
         info.getMappedBytes(),
         info.getStoredBytes(),
         info.getSnapshotBytes(),
+        info.hasSnapshotStoredBytes() ? info.getSnapshotStoredBytes() : info.getSnapshotBytes(),
         new Corruption(info.getCorruptBlocks(), info.getCorruptAddressesList()),
         new SnapshotSpace(
             ImmutableIntArray.copyOf(info.getMeasuredSnapshotsList()),

@@ -360,6 +360,7 @@ final class CopyBench implements AutoCloseable {
                           mappedBytes,
                           0,
                           0,
+                          0,
                           corruption,
                           SnapshotSpace.UNKNOWN,
                           "default",

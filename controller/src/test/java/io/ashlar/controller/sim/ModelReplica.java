@@ -103,6 +103,7 @@ final class ModelReplica {
         storedBytes,
         storedBytes,
         snapshotBytes(),
+        snapshotBytes(),
         new Corruption(corrupt.size(), List.copyOf(corrupt)),
         SnapshotSpace.UNKNOWN,
         pool.diskClass,

@@ -692,6 +692,13 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   @Override
+  @Internal
+  public long snapshotStoredBytes() {
+    long all = parts.all().stream().mapToLong(LogReplica::snapshotStoredBytes).sum();
+    return Math.max(0, all - duplicate().snapshotBytes());
+  }
+
+  @Override
   public long snapshotBlocks() {
     long all = parts.all().stream().mapToLong(LogReplica::snapshotBlocks).sum();
     return Math.max(0, all - duplicate().snapshotBlocks());

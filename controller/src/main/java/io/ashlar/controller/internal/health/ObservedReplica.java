@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param shardMissing a disk with one of its shards is absent or has failed
  * @param storedBytes on the disks, after compression, without snapshots
  * @param snapshotBytes held only by snapshots, before compression
+ * @param snapshotStoredBytes the same after compression, if the node reports that
  * @param needsSource a clone that still reads its source
  * @param versions empty up to 0.5.0
  */
@@ -29,6 +30,7 @@ public record ObservedReplica(
     long mappedBytes,
     long storedBytes,
     long snapshotBytes,
+    long snapshotStoredBytes,
     Corruption corruption,
     SnapshotSpace snapshotSpace,
     String diskClass,
@@ -65,6 +67,7 @@ public record ObservedReplica(
         shardMissing,
         mappedBytes,
         storedBytes,
+        snapshotBytes,
         snapshotBytes,
         corruption,
         snapshotSpace,

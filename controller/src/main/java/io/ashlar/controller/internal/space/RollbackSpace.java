@@ -8,6 +8,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Blocks;
+import io.ashlar.model.Compression;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
@@ -84,9 +85,14 @@ public record RollbackSpace(long growthBytes, long presentBytes) {
     int newest =
         volume.membership().snapshots().stream().mapToInt(Snapshot::number).max().orElse(target);
     Ledger ledger = listing.cluster.space().view().ledger();
+    // The blocks are written again with the volume's present setting.
+    long heldBytes =
+        volume.spec().compression() == Compression.NONE
+            ? replica.snapshotBytes()
+            : replica.snapshotStoredBytes();
     RollbackSpace bound =
         new RollbackSpace(
-            Math.min(replica.snapshotBytes() + ledger.shared(volume).bytes(), size),
+            Math.min(heldBytes + ledger.shared(volume).bytes(), size),
             replica.storedBytes() + replica.snapshotBytes());
     if (!exact && bound.shortage(ledger, volume).isEmpty()) {
       return bound;

@@ -227,6 +227,7 @@ final class ReplicaInventory {
         .setMappedBytes(sample.mappedBytes)
         .setStoredBytes(sample.storedBytes)
         .setSnapshotBytes(sample.snapshotBytes)
+        .setSnapshotStoredBytes(store.snapshotStoredBytes())
         .setDurableVersion(machine.durableVersion())
         .setFlushedVersion(machine.flushedVersion())
         .setHighestVersion(sample.highestVersion)
