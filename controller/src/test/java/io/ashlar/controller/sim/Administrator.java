@@ -30,7 +30,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -241,12 +240,8 @@ final class Administrator {
           case VOLUME_VERIFY -> () -> keep(warnedAbout(action), new NodeId(words.get(2)));
           case VOLUME_ROLLBACK ->
               () ->
-                  site.services()
-                      .rollbacks()
-                      .rollBack(
-                          warnedAbout(action).value(),
-                          site.services().snapshots().require(words.get(1)),
-                          OptionalLong.empty());
+                  site.rollBack(
+                      warnedAbout(action), site.services().snapshots().require(words.get(1)));
         };
     try {
       command.run();

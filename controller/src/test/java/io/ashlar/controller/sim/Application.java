@@ -31,7 +31,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
@@ -297,7 +296,7 @@ final class Application {
     TakenSnapshot to = site.services().rewinds().plan(volume.value(), group).target();
     stopPod(volume);
     site.movers.lacksKeys = keyless;
-    site.services().rollbacks().rollBack(volume.value(), to, OptionalLong.empty());
+    site.rollBack(volume, to);
   }
 
   static ScheduleSpec drills(String volume, String cron) {

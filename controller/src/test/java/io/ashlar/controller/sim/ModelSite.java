@@ -9,6 +9,7 @@ import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.restore.NamespacePlan;
 import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -129,6 +130,12 @@ final class ModelSite {
 
   Optional<VolumeRecord> find(VolumeId volume) {
     return world.records().stream().filter(it -> it.id().equals(volume)).findFirst();
+  }
+
+  void rollBack(VolumeId volume, TakenSnapshot to) {
+    world.truth(volume).continuedByHand =
+        record(volume).rewind().filter(it -> it.phase() == Rewind.Phase.ENDED);
+    services().rollbacks().rollBack(volume.value(), to, OptionalLong.empty());
   }
 
   VolumeRecord record(VolumeId volume) {

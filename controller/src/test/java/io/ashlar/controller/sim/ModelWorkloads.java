@@ -252,9 +252,12 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
     for (VolumeRecord member :
         Rewind.members(
             volume, id -> world.records().stream().filter(it -> it.id().equals(id)).findFirst())) {
+      boolean rollsBack =
+          RollbackJob.isRunning(member)
+              && Rewind.isRollingBack(member)
+              && !member.rewind().equals(world.truth(member.id()).continuedByHand);
       Violation.require(
-          member.rewind().filter(Rewind::precedesRollback).isEmpty()
-              && !(RollbackJob.isRunning(member) && Rewind.isRollingBack(member)),
+          member.rewind().filter(Rewind::precedesRollback).isEmpty() && !rollsBack,
           "volume %s is attached before its group is rewound",
           volume.id());
     }

@@ -1,8 +1,10 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** What really happened to a volume, whatever the records say. */
@@ -18,6 +20,12 @@ final class Truth {
 
   /** Bytes that the application has yet to add. */
   long growthBytes;
+
+  /**
+   * An ended rewind whose pending rollback a user has requested again. That request holds no pods:
+   * it yields to a mount, which rolls back first.
+   */
+  Optional<Rewind> continuedByHand = Optional.empty();
 
   final List<ModelReplica> replicas = new ArrayList<>();
 
