@@ -16,13 +16,13 @@ import picocli.CommandLine;
 final class StartRemediesTest {
   @TempDir Path folder;
 
-  private ControllerConfig config(int controlPort) {
+  private ControllerConfig config(int controlPort, String csiSocket) {
     ControllerOptions options = new ControllerOptions();
     new CommandLine(options)
         .parseArgs(
             "--plain-text",
             "--state-dir=" + folder.resolve("state"),
-            "--csi-endpoint=unix://" + folder.resolve("csi.sock"),
+            "--csi-endpoint=unix://" + folder.resolve(csiSocket),
             "--control-listen=127.0.0.1:" + controlPort,
             "--http-listen=127.0.0.1:0");
     return options.config();
@@ -30,7 +30,7 @@ final class StartRemediesTest {
 
   private String refusal(int controlPort) {
     return StartRemedies.explain(
-        catchThrowable(() -> Controller.start(config(controlPort)).close()));
+        catchThrowable(() -> Controller.start(config(controlPort, "csi.sock")).close()));
   }
 
   @Test
@@ -42,8 +42,15 @@ final class StartRemediesTest {
 
   @Test
   void aStoreInUse() throws IOException {
-    try (var _ = Controller.start(config(0))) {
+    try (var _ = Controller.start(config(0, "other.sock"))) {
       assertThat(refusal(0)).contains("cluster.db", "Stop the other controller");
+    }
+  }
+
+  @Test
+  void aSocketInUse() throws IOException {
+    try (var _ = Controller.start(config(0, "csi.sock"))) {
+      assertThat(refusal(0)).contains("csi.sock", "Stop the process that listens");
     }
   }
 
