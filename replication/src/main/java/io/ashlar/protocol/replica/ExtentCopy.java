@@ -7,6 +7,7 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.block.Runs;
 import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
 import io.ashlar.model.internal.BlockSpan;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.store.ReplicaStore;
@@ -59,6 +60,8 @@ final class ExtentCopy {
 
   /** The sources that returned corrupt blocks for {@link #corruptView}. */
   private final Set<Long> corruptSources = new HashSet<>();
+
+  private final Set<Integer> pinnedViews = new HashSet<>();
 
   private Deferral deferral;
   private int corruptView;
@@ -137,8 +140,26 @@ final class ExtentCopy {
           List.of(end -> store.raiseExtents(new long[] {extent}, new long[] {version}, end)),
           this::written);
     } else {
-      difference.ifPresentOrElse(this::repair, done);
+      difference.ifPresentOrElse(this::repair, () -> pinHoles(own, snapshots));
     }
+  }
+
+  /**
+   * A linked clone compares from no base only when it has diverged, and its source may have too.
+   * The source's repair can then fill a hole that the peer has trimmed, and this replica inherits.
+   */
+  private void pinHoles(ExtentLayers own, List<Snapshot> snapshots) {
+    if (base != Version.NONE || own.version() == Version.NONE || store.meta().source().isEmpty()) {
+      done.run();
+      return;
+    }
+    for (ExtentDifference holes : ExtentDifference.inheritedHoles(own, snapshots)) {
+      if (pinnedViews.add(holes.snapshot())) {
+        repair(holes);
+        return;
+      }
+    }
+    done.run();
   }
 
   /**

@@ -6,6 +6,8 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.model.internal.ExtentLayers.Content;
+import io.ashlar.model.internal.ExtentLayers.Layer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +47,35 @@ record ExtentDifference(int snapshot, long dataMask, long holeMask, Content want
     return mask == 0
         ? Optional.empty()
         : Optional.of(new ExtentDifference(number, mask & ~holes, holes, wanted));
+  }
+
+  /**
+   * For each view of a linked clone, the holes that no tombstone covers (I32).
+   *
+   * @param snapshots newest first
+   */
+  static List<ExtentDifference> inheritedHoles(ExtentLayers clone, List<Snapshot> snapshots) {
+    List<ExtentDifference> views = new ArrayList<>();
+    Content content = clone.current();
+    views.add(inheritedHoles(clone, content, 0, Long.MAX_VALUE));
+    for (Snapshot snapshot : snapshots) {
+      content.rewindTo(snapshot);
+      views.add(inheritedHoles(clone, content, snapshot.number(), snapshot.version()));
+    }
+    views.removeIf(it -> it.holeMask == 0);
+    return views;
+  }
+
+  private static ExtentDifference inheritedHoles(
+      ExtentLayers clone, Content content, int snapshot, long upTo) {
+    long holes = where(-1L, i -> content.version(i) == Version.NONE);
+    for (Layer layer : clone.layers()) {
+      if (layer.snapshot() == 0 || (snapshot != 0 && layer.snapshot() >= snapshot)) {
+        long[] versions = layer.versions();
+        holes &= ~where(~layer.dataMask(), i -> versions[i] != Version.NONE && versions[i] <= upTo);
+      }
+    }
+    return new ExtentDifference(snapshot, 0, holes, content);
   }
 
   /** The bits of the mask whose index passes the test. */
