@@ -137,10 +137,7 @@ public final class RecordRecovery {
               "the store was restored from a backup, and a node's recovery catalog is not read"
                   + " yet");
       case Known known -> {
-        VolumeRecord next =
-            StandbyCoordinator.recovered(
-                saved.newerThan(record, about.copies()).orElse(record),
-                saved.named(corrected(record, known, about.copies(), saved, era)));
+        VolumeRecord next = reconciled(record, known, about.copies(), saved, era);
         if (cluster.volumes().swap(volume, next).isPresent()) {
           problems.remove(record.id());
           log.info(
@@ -171,6 +168,13 @@ public final class RecordRecovery {
 
   private static boolean hasEnded(Membership later, Membership running) {
     return later.epoch() > running.epoch() && !later.coordinator().equals(running.coordinator());
+  }
+
+  private VolumeRecord reconciled(
+      VolumeRecord old, Known known, List<Copy> copies, SavedRecords saved, int era) {
+    return StandbyCoordinator.recovered(
+        saved.newerThan(old, copies).orElse(old),
+        saved.named(corrected(old, known, copies, saved, era)));
   }
 
   private VolumeRecord corrected(
@@ -229,7 +233,7 @@ public final class RecordRecovery {
     Known known = new Known(MembershipRecovery.chosen(record.membership(), chosen, copies), true);
     int era = cluster.clock().age().era();
     VolumeRecord next =
-        corrected(record, known, copies, new SavedRecords(cluster.agents()::catalog), era);
+        reconciled(record, known, copies, new SavedRecords(cluster.agents()::catalog), era);
     if (cluster.volumes().swap(volume, next).isEmpty()) {
       throw new RefusedException(
           Kind.STALE, "volume %s was modified concurrently: check it and retry", record.id());
