@@ -56,7 +56,8 @@ final class ZooKeeperTest extends KubernetesScenario {
                         timeout 30 zkCli.sh -server zookeeper:2181 2>&1 | grep --line-buffered ^Created >>/acks/zookeeper
                     done
             volumes: [{name: acks, hostPath: {path: /var/log/ashlar-acks, type: DirectoryOrCreate}}]
-      """;
+      """
+          .formatted(CLIENT_NODE, IMAGE);
 
   @Test
   void theEnsembleKeepsItsQuorumAndEveryAcknowledgedWrite(@TempDir Path folder) throws Exception {
@@ -105,7 +106,7 @@ final class ZooKeeperTest extends KubernetesScenario {
       kube.kubectl("apply", "-f", kube.top() + "/deploy/examples/" + example);
     }
     awaitEnsemble();
-    kube.apply(CLIENT.formatted(CLIENT_NODE, IMAGE));
+    kube.apply(CLIENT);
     awaitWrites();
   }
 
