@@ -140,6 +140,10 @@ final class RandomScenario {
     } catch (RefusedException levelNotRaised) {
       // With long rounds, the first leader needs more than a minute to raise the feature level.
       timeline.runUntilCalm();
+      var _ =
+          timeline.runUntil(
+              Duration.ofHours(12),
+              () -> world.controllers.any().cluster().volumes().allowsLevel(3));
       schedule();
     }
     IntStream.range(0, world.random.nextInt(3, 9)).forEach(_ -> users.create());
@@ -314,6 +318,17 @@ final class RandomScenario {
     site.workloads.recovering = false;
   }
 
+  /** After a restored store, the status announces for a day what a schedule will delete. */
+  private void checkBounded(VolumeRecord volume) {
+    if (!retention.isBounded(site.record(volume.id()))
+        && site.get(() -> site.client().findingCodes()).contains("RetentionReduced")) {
+      timeline.run(Duration.ofHours(25));
+      timeline.runUntilCalm();
+    }
+    VolumeRecord now = site.record(volume.id());
+    Violation.require(retention.isBounded(now), "scheduled snapshots pile up: %s", now.snapshots());
+  }
+
   private void converge() {
     timeline.runUntilCalm();
     administrator.resumeExpiry();
@@ -326,7 +341,7 @@ final class RandomScenario {
       timeline.runUntilCalm();
       checks.check(world.controllers.any());
     }
-    world.records().stream().filter(VolumeRecord::visible).forEach(retention::checkBounded);
+    world.records().stream().filter(VolumeRecord::visible).forEach(this::checkBounded);
     world.records().stream()
         .filter(world.controllers.any().cluster()::isSure)
         .forEach(retention::checkRecovered);

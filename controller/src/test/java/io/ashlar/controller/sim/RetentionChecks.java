@@ -123,7 +123,7 @@ final class RetentionChecks {
   }
 
   /** Once the cluster is calm. */
-  void checkBounded(VolumeRecord record) {
+  boolean isBounded(VolumeRecord record) {
     long pending =
         record.snapshots().all().stream()
             .filter(
@@ -132,9 +132,6 @@ final class RetentionChecks {
     List<String> names = ofSchedule(taken(record));
     // A restored store repeats an older run. The tier then holds another snapshot than the newest.
     boolean newestIsMonthly = names.isEmpty() || names.getLast().equals(Collections.max(names));
-    Violation.require(
-        names.size() <= keep + MONTHS - (newestIsMonthly ? 1 : 0) && pending <= 1,
-        "scheduled snapshots pile up: %s",
-        record.snapshots());
+    return names.size() <= keep + MONTHS - (newestIsMonthly ? 1 : 0) && pending <= 1;
   }
 }
