@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
     name = "crowded-node",
     tier = Tier.NIGHTLY,
     covers = {MOUNTS, METRICS, SPACE},
-    environment = {"ASHLAR_MAX_VOLUMES=60", "ASHLAR_CONTROLLER_FLAGS=--over-provisioning=100000"})
+    environment = {"ASHLAR_MAX_VOLUMES=60", "ASHLAR_CONTROLLER_FLAGS=--over-provisioning=1000"})
 final class CrowdedNodeTest {
   private static final String NODE = "node1";
   private static final int VOLUMES = 60;
@@ -79,7 +79,7 @@ final class CrowdedNodeTest {
   /** Without CAP_SYS_RESOURCE, the daemon cannot grow it. */
   @Test
   void anExt4OfSixteenTebibytesGrowsOrTheStatusSaysWhyNot() throws Exception {
-    TestCluster cluster = TestCluster.start(1, "--disk-size", "3G");
+    TestCluster cluster = TestCluster.start(1, "--disk-size", "28G");
     cluster.awaitFeatureLevel();
     PodVolume volume = claim(cluster, "huge", CsiVolume.EXT4, 16L << 40, "none");
     volume.attach(NODE);
