@@ -12,7 +12,8 @@ import java.util.Optional;
 public interface ReplicaSizes {
   /**
    * @param storedBytes the volume's blocks, after compression
-   * @param snapshotBytes blocks that only snapshots hold, before compression
+   * @param snapshotBytes blocks that only snapshots hold, after compression. Nodes older than 0.7.0
+   *     report them before compression
    * @param mappedBytes the volume's blocks, before compression
    */
   record Size(long storedBytes, long snapshotBytes, long mappedBytes) {
@@ -41,7 +42,7 @@ public interface ReplicaSizes {
   }
 
   private static Size size(ObservedReplica replica) {
-    return new Size(replica.storedBytes(), replica.snapshotBytes(), replica.mappedBytes());
+    return new Size(replica.storedBytes(), replica.snapshotStoredBytes(), replica.mappedBytes());
   }
 
   /** Tells apart two replicas in different disk classes of one node. */

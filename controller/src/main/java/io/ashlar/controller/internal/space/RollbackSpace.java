@@ -7,6 +7,7 @@ import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Compression;
 import io.ashlar.model.Member;
@@ -23,7 +24,8 @@ import java.util.function.ToLongFunction;
  * The space that a rollback takes. It writes the target's blocks again, and the blocks that these
  * replace are freed only if no newer snapshot holds them.
  *
- * @param growthBytes an upper bound, for each replica
+ * @param growthBytes for each replica; an upper bound unless the blocks were stored with a stronger
+ *     codec than the volume has now
  * @param presentBytes what a replica takes now
  */
 public record RollbackSpace(long growthBytes, long presentBytes) {
@@ -93,7 +95,7 @@ public record RollbackSpace(long growthBytes, long presentBytes) {
     RollbackSpace bound =
         new RollbackSpace(
             Math.min(heldBytes + ledger.shared(volume).bytes(), size),
-            replica.storedBytes() + replica.snapshotBytes());
+            replica.storedBytes() + replica.snapshotStoredBytes());
     if (!exact && bound.shortage(ledger, volume).isEmpty()) {
       return bound;
     }
@@ -154,21 +156,25 @@ public record RollbackSpace(long growthBytes, long presentBytes) {
     return Optional.empty();
   }
 
-  /** Why an admitted job has to pause: other volumes have taken its space. */
+  /** Why an admitted job has to pause: its space is gone. */
   public static Optional<String> pauseReason(Ledger ledger, VolumeRecord volume) {
     return accounts(ledger, volume).stream()
         .filter(it -> it.pool().freeBytes() < ledger.policy().floorBytes(it.pool()) / 2)
-        .filter(
-            it ->
-                volume
-                    .rollbackJob()
-                    .filter(job -> job.finalBytes() > ledger.footprint(volume).bytes())
-                    .isPresent())
+        .filter(_ -> mayGrow(ledger, volume))
         .map(
             it ->
                 "the pool of node %s is nearly full: add a disk, or delete volumes or snapshots"
                     .formatted(it.id()))
         .findFirst();
+  }
+
+  /** A compressed volume can outgrow the size that it was admitted with. */
+  private static boolean mayGrow(Ledger ledger, VolumeRecord volume) {
+    long finalBytes = volume.rollbackJob().map(RollbackJob::finalBytes).orElse(0L);
+    if (volume.spec().compression() == Compression.NONE) {
+      return finalBytes > ledger.footprint(volume).bytes();
+    }
+    return finalBytes > 0;
   }
 
   private static List<Account> accounts(Ledger ledger, VolumeRecord volume) {
