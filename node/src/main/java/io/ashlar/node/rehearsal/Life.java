@@ -82,10 +82,12 @@ final class Life implements AutoCloseable {
             age -> age);
     controller.start();
     this.store = openStore(disk);
-    this.replicas = new ReplicaHost(ports(surroundings.node()), store);
-    NodePorts writer = ports(Rehearsal.WRITER);
+    this.replicas = new ReplicaHost(ports(Rehearsal.PEER), store);
+    NodePorts writer = ports(surroundings.node());
     this.coordinators = new Coordinators(writer, new ReplicaHost(writer, store));
-    controllers.listensAt("127.0.0.1:" + listen());
+    String address = "127.0.0.1:" + listen();
+    controllers.listensAt(address);
+    transport.learn(surroundings.node(), HostPort.parse(address).address());
   }
 
   private ManagedChannel channel(String address) {
@@ -98,7 +100,7 @@ final class Life implements AutoCloseable {
     DiskIdentity identity =
         new DiskIdentity(
             Long.toHexString(CLUSTER),
-            surroundings.node(),
+            Rehearsal.PEER,
             "default",
             surroundings.rng().nextLong() | 1);
     LogStore opened =
@@ -140,7 +142,7 @@ final class Life implements AutoCloseable {
         loop,
         loop,
         surroundings.rng(),
-        transport,
+        (_, handler) -> transport.connect(surroundings.node(), handler), // whose certificate it has
         new ControllerRecords(controller, transport, loop),
         payloads,
         Timing.DEFAULT,

@@ -16,8 +16,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One volume with one copy. Who writes to it goes by another name than the node with the copy, so
- * that they talk over TCP, and TLS if there is any.
+ * One volume with one replica, whose node has another name than the coordinator's, so that they
+ * talk over TCP, and TLS if there is any. The coordinator has the real name, which its certificate
+ * bears.
  */
 public final class Rehearsal {
   /** The first has nothing to read; after that the code is warm. */
@@ -26,7 +27,7 @@ public final class Rehearsal {
   private static final long DISK_BYTES = 1L << 30;
   static final long VOLUME_BYTES = 256L << 20;
   static final VolumeId VOLUME = new VolumeId("rehearsal");
-  static final NodeId WRITER = new NodeId("rehearsal");
+  static final NodeId PEER = new NodeId("rehearsal");
   static final long REPLICA = 1;
   static final long INCARNATION = 2;
   static final long LINEAGE = 3;
@@ -75,12 +76,12 @@ public final class Rehearsal {
     view.getMembershipBuilder().setLineage(LINEAGE).setEpoch(EPOCH).setGeneration(GENERATION);
     view.getMembershipBuilder()
         .getAttachmentBuilder()
-        .setNodeId(WRITER.value())
+        .setNodeId(surroundings.node().value())
         .setBootId(surroundings.bootId());
     view.getMembershipBuilder()
         .addMembersBuilder()
         .setReplica(REPLICA)
-        .setNodeId(surroundings.node().value())
+        .setNodeId(PEER.value())
         .setPool("default")
         .setIncarnation(INCARNATION)
         .setStateValue(ReplicaState.IN_SYNC.code());
