@@ -88,7 +88,7 @@ final class DiskClassFindings {
         Finding.Severity.INFO,
         FindingCode.DISK_CLASS_CHANGING,
         "%s will move to another disk class.".formatted(count(volumes)),
-        "One replica in the cluster moves at a time. A volume waits until it is healthy, and until"
+        "Each node takes part in one move at a time. A volume waits until it is healthy, and until"
             + " clones are filled.",
         "ashlar volume get " + volumes.getFirst().id(),
         subjects(volumes),

@@ -106,7 +106,7 @@ public enum FindingCode {
       "disks.md#disk-classes"),
   DISK_CLASS_CHANGING(
       "Replicas are waiting to move to another disk class.",
-      "None. They move one at a time.",
+      "None. Each node takes part in one move at a time.",
       "disks.md#disk-classes"),
   DISK_FAILED(
       "A disk returned an error for a write or a sync.",
