@@ -29,7 +29,8 @@ final class KubernetesGapsBenchmark extends KubernetesScenario {
 
   @Test
   void measure() throws Throwable {
-    installation.install(releaseWithImage(Release.latest().toString()));
+    // The old release would still be recording its start-up cache, on the same two cores.
+    installation.install(releaseWithImage(Release.latest().toString()), NO_WARM_UP);
     Writer plain = new Writer(kube, "plain", false).preferring("worker1").slowly();
     Writer fenced =
         new Writer(kube, "fenced", false)
@@ -38,9 +39,11 @@ final class KubernetesGapsBenchmark extends KubernetesScenario {
             .slowly();
     writers = List.of(plain.start("ashlar", "128Mi"), fenced.start("ashlar", "128Mi"));
 
-    report("an upgrade from the last release", () -> rollOut("featureLevelSoak=0s"));
+    report(
+        "an upgrade from the last release",
+        () -> rollOut("featureLevelSoak=0s,node.extraEnv=null"));
     report("a rollout that turns the overlap on", () -> rollOut("node.overlapUpgrades=true"));
-    report("an overlapping rollout", () -> rollOut("node.resources.requests.cpu=90m"));
+    report("an overlapping rollout", () -> rollOut("node.podAnnotations.rollout=third"));
     for (Writer writer : writers) {
       writer.verifyNoError();
     }
