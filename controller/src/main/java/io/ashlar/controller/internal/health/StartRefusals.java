@@ -84,6 +84,14 @@ public final class StartRefusals {
 
   /** A process was registered. It may still fail to open its disks. */
   public void registered(NodeId node, long stateDirId, long instance) {
+    // The machine has its name back. A clone of it would report its refusal again.
+    byNode
+        .values()
+        .removeIf(
+            it ->
+                it.refusal.source == Source.DAEMON
+                    && it.refusal.stateDirId == stateDirId
+                    && !it.refusal.node.equals(node));
     byNode.computeIfPresent(
         node,
         (_, old) -> {
