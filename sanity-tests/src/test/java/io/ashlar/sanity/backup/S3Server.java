@@ -79,7 +79,7 @@ public final class S3Server {
         exec unshare --mount sh -ec 'mount --bind . /tmp; cd /tmp; exec /dev/fd/3 "$@"' weed \
           3<%s/weed server -dir=. -ip=%s -master.telemetry=false -master.peers=none \
           -master.volumeSizeLimitMB=4096 -volume.max=64 -volume.minFreeSpace=100MiB \
-          -s3 -s3.config=s3.json -s3.port.iceberg=0 \
+          -s3 -s3.config=s3.json -s3.port.iceberg=0 -metricsPort=9324 \
           -s3.port.https=8443 -s3.cert.file=cert.pem -s3.key.file=key.pem >>log 2>&1
         """
             .formatted(tools, address);
@@ -120,6 +120,15 @@ public final class S3Server {
     return run(
         "%s/rclone -q --config %s/rclone.conf --retries 1 --low-level-retries 2 %s"
             .formatted(tools, dir, arguments));
+  }
+
+  /** How many S3 requests it has served since its start. */
+  long requests() throws Exception {
+    return run("curl -fsS http://%s:9324/metrics".formatted(address))
+        .lines()
+        .filter(it -> it.startsWith("SeaweedFS_s3_request_total{"))
+        .mapToLong(it -> (long) Double.parseDouble(it.substring(it.lastIndexOf(' ') + 1)))
+        .sum();
   }
 
   /** The objects below a path, in rclone's notation. */

@@ -4,6 +4,7 @@ import static io.ashlar.sanity.internal.checks.ProductFeature.CLONES;
 import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
 import static io.ashlar.sanity.internal.checks.ProductFeature.SPACE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,7 +13,11 @@ import io.ashlar.sanity.internal.checks.Check.Need;
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Accidents in pools of 385 MiB, each holding every volume. The way out is in the messages. */
 @Check(
@@ -21,14 +26,17 @@ import org.junit.jupiter.api.Test;
     needs = Need.KUBERNETES,
     covers = {SPACE, MOUNTS, CLONES})
 @NeedsMachines("powers a node off")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class EverydayAccidentsTest extends KubernetesScenario {
 
   private static final String MOUNT = "volumeMounts: [{name: data, mountPath: /data}]";
   private static final String DEVICE = "volumeDevices: [{name: data, devicePath: /dev/data}]";
 
-  @Test
-  void eachHasAWayOut() throws Exception {
-    installation.install(kube.top(), NO_WARM_UP, "pool.fileSize=1G");
+  @BeforeEach
+  void startDatabase() throws Exception {
+    if (kube.field("daemonset/ashlar-node", ".metadata.name").isEmpty()) {
+      installation.install(kube.top(), NO_WARM_UP, "pool.fileSize=1G");
+    }
     start(
         "db",
         "256Mi",
@@ -36,16 +44,47 @@ final class EverydayAccidentsTest extends KubernetesScenario {
         "",
         MOUNT);
     shellIn("deploy/db", "echo precious >/data/file; sync");
-    corruptFileSystem();
+  }
 
-    start("hog", "1Gi", "labels: {ashlar.io/replicas: '2'}", "volumeMode: Block,", DEVICE);
-    shellIn("deploy/hog", "dd if=/dev/urandom of=/dev/data bs=1M seek=512 count=210 conv=fsync");
+  @Test
+  @Order(1)
+  void aCorruptFileSystemIsRepaired() throws Exception {
+    stop("db");
+    corruptFileSystem();
+    kube.kubectl("scale", "deploy/db", "--replicas=1");
+    String command = awaitFinding("FileSystemCorrupt").path("command").asText();
+    assertThat(withPlugin("kubectl " + command)).contains("is repaired", "To undo this");
+    awaitData();
+  }
+
+  @Test
+  @Order(3)
+  void aShortageOfSpaceStopsNoNeighbour() throws Exception {
     resyncAfterADiscard();
     temporaryClaim();
     fullPools();
   }
 
+  /**
+   * A kernel may refuse writes to a mounted device, so a pod that never starts keeps it attached.
+   */
   private void corruptFileSystem() throws Exception {
+    kube.apply(
+        """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: stuck}
+        spec:
+          nodeSelector: {kubernetes.io/hostname: worker1}
+          terminationGracePeriodSeconds: 1
+          initContainers: [{name: wait, image: "busybox:stable", command: [sleep, infinity]}]
+          containers: [{name: app, image: "busybox:stable", %s}]
+          volumes: [{name: data, persistentVolumeClaim: {claimName: db}}]
+        """
+            .formatted(MOUNT));
+    await(
+        "its volume is mounted",
+        () -> !kube.field("pod/stuck", ".status.initContainerStatuses[0].state.running").isEmpty());
     String daemon =
         kube.kubectl("get", "pods", "--field-selector=spec.nodeName=worker1", "-o", "name")
             .lines()
@@ -55,15 +94,34 @@ final class EverydayAccidentsTest extends KubernetesScenario {
     String device = "/dev/ashlar/" + ashlarJson("volume", "get", claim("db")).path("id").asText();
     shellIn(
         daemon,
-        "mount -o remount,ro %1$s; dd if=/dev/zero of=%1$s bs=4k seek=1 count=1 oflag=direct conv=fsync"
+        "umount -A %1$s; dd if=/dev/zero of=%1$s bs=4k seek=1 count=1 conv=fsync"
             .formatted(device));
-    restart("db");
-    String command = awaitFinding("FileSystemCorrupt").path("command").asText();
-    assertThat(withPlugin("kubectl " + command)).contains("is repaired", "To undo this");
-    awaitData();
+    kube.kubectl("delete", "pod/stuck");
+  }
+
+  @Test
+  @Order(2)
+  void anExportedClaimIsNotRewound() throws Exception {
+    kube.apply(
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: lun}
+        spec: {volumeMode: Block, accessModes: [ReadWriteOncePod], resources: {requests: {storage: 16Mi}}}
+        """);
+    String lun = claim("lun");
+    withPlugin("kubectl ashlar volume serve %s --iscsi --apply".formatted(lun));
+    kube.kubectl("rollout", "status", "deploy/iscsi-lun", "--timeout=50s");
+    ashlar("snapshot", "create", "earlier", "--volume", lun);
+    String[] rewind = {"volume", "rewind", lun, "--to", "earlier", "--yes"};
+    assertThatThrownBy(() -> ashlar(rewind)).hasMessageContaining("delete deployment iscsi-lun");
+    kube.kubectl("delete", "deploy/iscsi-lun", "--cascade=foreground");
+    assertThat(ashlar(rewind)).contains("To undo this");
   }
 
   private void resyncAfterADiscard() throws Exception {
+    start("hog", "1Gi", "labels: {ashlar.io/replicas: '2'}", "volumeMode: Block,", DEVICE);
+    shellIn("deploy/hog", "dd if=/dev/urandom of=/dev/data bs=1M seek=512 count=210 conv=fsync");
     kube.machine("poweroff", "worker3");
     shellIn(
         "deploy/hog",
@@ -99,7 +157,8 @@ final class EverydayAccidentsTest extends KubernetesScenario {
             + " &");
     awaitFinding("OutOfSpace");
     assertThat(awaitFinding("PoolNearlyFull").path("message").asText()).contains(claim("hog"));
-    restart("db");
+    stop("db");
+    kube.kubectl("scale", "deploy/db", "--replicas=1");
     awaitData();
     shellIn("deploy/db", "echo precious | dd of=/data/file conv=notrunc,fsync; rm /data/log; sync");
   }
@@ -125,12 +184,11 @@ final class EverydayAccidentsTest extends KubernetesScenario {
     await("db has its data", () -> shellIn("deploy/db", "cat /data/file").equals("precious"));
   }
 
-  /** The volume is unmounted and detached in between. */
-  private void restart(String name) throws Exception {
+  /** Until its volume is unmounted and detached. */
+  private void stop(String name) throws Exception {
     kube.kubectl("scale", "deploy/" + name, "--replicas=0");
     await(
         name + " is detached", () -> !ashlarJson("volume", "get", claim(name)).hasNonNull("node"));
-    kube.kubectl("scale", "deploy/" + name, "--replicas=1");
   }
 
   private void start(String name, String size, String metadata, String spec, String use)

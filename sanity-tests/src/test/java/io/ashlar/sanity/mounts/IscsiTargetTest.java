@@ -166,6 +166,44 @@ final class IscsiTargetTest {
 
   @Test
   @Order(4)
+  void writeSameWithUnmapStoresZerosAndRefusesAPattern() throws Exception {
+    assertThat(qemuIo(60, "write -P 7 0 64k")).contains("exit=0");
+    assertThat(writeSameWithUnmap(0xab)).isEqualTo("status=2");
+    assertThat(qemuIo(60, "read -P 7 0 64k")).contains("exit=0");
+    assertThat(writeSameWithUnmap(0)).isEqualTo("status=0");
+    assertThat(qemuIo(60, "read -P 0 0 64k")).contains("exit=0");
+  }
+
+  /** Of the first 64 KiB. No tool sends this command with a pattern, so it calls libiscsi. */
+  private static String writeSameWithUnmap(int fill) throws Exception {
+    String script =
+        """
+        import ctypes as c, ctypes.util, sys
+        initiator, url, portal, fill = (each.encode() for each in sys.argv[1:])
+        lib = c.CDLL(ctypes.util.find_library("iscsi"))
+        lib.iscsi_create_context.restype = c.c_void_p
+        lib.iscsi_writesame16_sync.restype = c.POINTER(c.c_int)
+        session = c.c_void_p(lib.iscsi_create_context(initiator))
+        lib.iscsi_parse_full_url(session, url)
+        lib.iscsi_set_session_type(session, 2)
+        assert lib.iscsi_full_connect_sync(session, portal, 1) == 0
+        sector = bytes([int(fill)]) * 512
+        task = lib.iscsi_writesame16_sync(session, 1, c.c_uint64(0), sector, 512, 128, 0, 1, 0, 0)
+        print(f"status={task[0]}")
+        """;
+    return cluster.exec(
+        "node2",
+        "python3",
+        "-c",
+        script,
+        INITIATOR,
+        URL,
+        DevCluster.address("node1"),
+        Integer.toString(fill));
+  }
+
+  @Test
+  @Order(5)
   void aFencedTargetDisconnectsInsteadOfServingOrFailingARead() throws Exception {
     volume.detach("node1");
     String output = qemuIo(15, "read 0 4k");
