@@ -11,6 +11,7 @@ import io.ashlar.csi.v1.NodeGetVolumeStatsRequest;
 import io.ashlar.csi.v1.NodeGrpc;
 import io.ashlar.csi.v1.NodePublishVolumeRequest;
 import io.ashlar.csi.v1.NodeUnpublishVolumeRequest;
+import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.Report;
@@ -21,6 +22,8 @@ import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,6 +73,12 @@ final class KernelNfsClientTest {
   void locksOpenFilesAndDataSurviveAServerFailover() throws Exception {
     GuestImage image = GuestImage.of(TOP, System.getProperty("guest.kernel", "6.1"), "amd64");
     TestCluster cluster = TestCluster.start(2, "--nfs");
+    // The first server is that of the images up to 0.6.0, which gateways keep through an upgrade.
+    String older =
+        Commands.run(
+            600, List.of("env", "ASHLAR_GANESHA_SUITE=bookworm", TOP + "/deploy/dev/lib/ganesha"));
+    Files.createSymbolicLink(
+        cluster.folder("node1").resolve("ganesha"), Path.of(older.lines().toList().getLast()));
     for (String fsType : List.of("ext4", "xfs")) {
       volumes.add(CsiVolume.create(cluster, SharedVolumes.readWriteMany(fsType, fsType)));
       volumes.getLast().attach("node1"); // the first client gets the server

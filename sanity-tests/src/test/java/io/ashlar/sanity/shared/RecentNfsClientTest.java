@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
       "SharedVolumeTest#theServerOutlivesItsNodeDaemonAndExpandsOnline",
       "SharedVolumeTest#rootIsSquashedAndUnprivilegedProcessesCannotConnect"
     },
-    environment = "ASHLAR_GANESHA_SUITE=trixie")
+    environment = "ASHLAR_GANESHA_SUITE=bookworm")
 final class RecentNfsClientTest {
   private static final String CLIENT = "node3";
 
