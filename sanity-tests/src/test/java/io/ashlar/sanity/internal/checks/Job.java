@@ -7,11 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** Shell commands that run in their own process group, and write to a log. */
 final class Job {
+  private static final int MESSAGE_LINES = 4;
   private static final Duration GRACE = Duration.ofSeconds(45);
 
   final String name;
@@ -77,10 +79,30 @@ final class Job {
   }
 
   List<String> tail(int count, int width) throws IOException {
-    List<String> lines =
-        new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();
-    return lines.stream()
-        .skip(Math.max(0, lines.size() - count))
+    List<String> lines = lines(width);
+    return lines.subList(Math.max(0, lines.size() - count), lines.size());
+  }
+
+  /** The failed JUnit tests, each with the start of its message. */
+  List<String> failedTests(int width) throws IOException {
+    List<String> found = new ArrayList<>();
+    int remaining = 0;
+    for (String line : lines(width)) {
+      if (line.endsWith(":: FAILED")) {
+        remaining = MESSAGE_LINES + 1;
+      } else if (!line.startsWith("\t") || line.stripLeading().startsWith("at ")) {
+        remaining = 0;
+      }
+      if (remaining-- > 0) {
+        found.add(line);
+      }
+    }
+    return found;
+  }
+
+  private List<String> lines(int width) throws IOException {
+    return new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
+        .lines()
         .map(line -> line.substring(0, Math.min(line.length(), width)))
         .toList();
   }

@@ -76,6 +76,9 @@ final class Results {
     for (Job job : failedJobs) {
       showFailure(job);
     }
+    for (Job job : failedJobs) {
+      job.failedTests(400).stream().limit(15).forEach(out::println);
+    }
     Duration total = elapsed();
     out.printf("total %d min %d s%n", total.toMinutes(), total.toSecondsPart());
     String summary = passed + " passed, " + failed.size() + " failed";

@@ -58,6 +58,14 @@ final class VerifyTest {
   }
 
   @Test
+  void theSummaryNamesATestThatFailedEarlyInALongLog() throws Exception {
+    replace(
+        "10-build", "printf 'a() :: FAILED\\n\\tnot 1\\n\\t\\tat A.a\\n'; seq 200; false");
+    assertThat(verify(""))
+        .containsSubsequence("\n200\n", "a() :: FAILED\n\tnot 1\ntotal ");
+  }
+
+  @Test
   void namesWorkWithAndWithoutTheNumber() throws Exception {
     assertThat(ran("73-faults new faults --record")).containsExactly("faults small", "new small");
     assertThat(ran("--short faults")).containsExactly("faults short");
