@@ -198,7 +198,7 @@ final class Testbed implements AutoCloseable {
   /** The built source tree that runs the subject's daemons. */
   Path tree(Subject subject) throws IOException, InterruptedException {
     return subject.product == Product.RELEASE
-        ? Path.of(script("release", releaseCommit).lines().toList().getLast())
+        ? Path.of(script("release-cached", releaseCommit).lines().toList().getLast())
         : top;
   }
 
