@@ -103,10 +103,15 @@ final class IdentityScenario {
         world.pick(world.pick(world.claims).volume.replicas).node.machine.orElseThrow();
     private final ModelMachine other =
         world.pick(machines.stream().filter(it -> it != victim).toList());
-    private final State state = draw(State.values());
-    private final Pool pool = drawPool();
-    private final Store store = pool == Pool.IN_SPARE ? Store.CURRENT : draw(Store.values());
-    private final Name name = drawName();
+
+    /** The data directory is not mounted at boot. The draws give that in one seed of 250. */
+    private final boolean lateMount = run.seed % 8 == 0;
+
+    private final State state = lateMount ? State.MISSING : draw(State.values());
+    private final Pool pool = lateMount ? Pool.MISSING : drawPool();
+    private final Store store =
+        lateMount || pool == Pool.IN_SPARE ? Store.CURRENT : draw(Store.values());
+    private final Name name = lateMount ? Name.OWN : drawName();
 
     /** The acknowledged writes of the volumes that the operator can still save. */
     private final Map<Truth, Long> savable = new HashMap<>();
@@ -353,6 +358,9 @@ final class IdentityScenario {
 
     /** The returning mount would hide the only replica. */
     private void requireStandInAvoided() {
+      if (!victim.disks().disks().isEmpty()) {
+        world.count("stand_in_pools");
+      }
       // Enough of them that the victim would be the node with the fewest replicas.
       List<ModelClaim> singles = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
