@@ -59,10 +59,8 @@ final class VerifyTest {
 
   @Test
   void theSummaryNamesATestThatFailedEarlyInALongLog() throws Exception {
-    replace(
-        "10-build", "printf 'a() :: FAILED\\n\\tnot 1\\n\\t\\tat A.a\\n'; seq 200; false");
-    assertThat(verify(""))
-        .containsSubsequence("\n200\n", "a() :: FAILED\n\tnot 1\ntotal ");
+    replace("10-build", "printf 'a() :: FAILED\\n\\tnot 1\\n\\t\\tat A.a\\n'; seq 200; false");
+    assertThat(verify("")).containsSubsequence("\n200\n", "a() :: FAILED\n\tnot 1\ntotal ");
   }
 
   @Test
