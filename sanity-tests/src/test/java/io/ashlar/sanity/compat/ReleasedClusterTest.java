@@ -374,9 +374,6 @@ final class ReleasedClusterTest {
       for (int i = 0; i < expected.size(); i++) {
         assertContains(path + "[" + i + "]", actual.get(i), expected.get(i));
       }
-    } else if (path.endsWith(".link.sharedBytes") && expected.asLong() > 0) {
-      // An upper bound, which up to 0.6.0 counted the source's snapshots before compression.
-      assertThat(actual.asLong()).as(path).isBetween(1L, expected.asLong());
     } else if (!VOLATILE.contains(path.substring(path.lastIndexOf('.') + 1))) {
       assertThat(actual.asText()).as(path).isEqualTo(expected.asText());
     }

@@ -292,11 +292,16 @@ public final class Ledger {
 
   /** An upper bound of what a linked clone reads from its sources; empty for other volumes. */
   public Footprint shared(VolumeRecord volume) {
+    return shared(volume, sizes);
+  }
+
+  /** The same, by another measure of the replicas. */
+  public Footprint shared(VolumeRecord volume, ReplicaSizes measure) {
     if (!SourceLink.isLinked(volume)) {
       return Footprint.EMPTY;
     }
     return volume(volume.source().orElseThrow().volume())
-        .map(it -> ofClone(it, false))
+        .map(it -> ofClone(it, false, measure))
         .orElse(new Footprint(volume.spec().sizeBytes(), 0, false));
   }
 
@@ -323,10 +328,14 @@ public final class Ledger {
    * @param direct the clone is of the current content, not of an older snapshot
    */
   public Footprint ofClone(VolumeRecord source, boolean direct) {
+    return ofClone(source, direct, sizes);
+  }
+
+  private Footprint ofClone(VolumeRecord source, boolean direct, ReplicaSizes measure) {
     Footprint all =
-        Footprint.of(source, sizes, this::usedBytes)
-            .cloned(source, direct, sizes)
-            .plus(shared(source));
+        Footprint.of(source, measure, this::usedBytes)
+            .cloned(source, direct, measure)
+            .plus(shared(source, measure));
     return new Footprint(Math.min(all.bytes(), source.spec().sizeBytes()), 0, all.reported());
   }
 

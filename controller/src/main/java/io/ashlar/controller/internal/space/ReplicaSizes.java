@@ -6,6 +6,8 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /** The sizes of replicas as their nodes last reported them. */
 @FunctionalInterface
@@ -28,21 +30,29 @@ public interface ReplicaSizes {
   }
 
   static ReplicaSizes observedBy(NodeDirectory nodes) {
+    return observedBy(nodes, ObservedReplica::snapshotStoredBytes);
+  }
+
+  /** Counts snapshots before compression, as the API's released fields do. */
+  static ReplicaSizes withUncompressedSnapshots(NodeDirectory nodes) {
+    return observedBy(nodes, ObservedReplica::snapshotBytes);
+  }
+
+  private static ReplicaSizes observedBy(
+      NodeDirectory nodes, ToLongFunction<ObservedReplica> snapshotBytes) {
+    Function<ObservedReplica, Size> size =
+        it -> new Size(it.storedBytes(), snapshotBytes.applyAsLong(it), it.mappedBytes());
     return new ReplicaSizes() {
       @Override
       public Optional<Size> of(NodeId node, VolumeId volume) {
-        return nodes.observations().replica(node.value(), volume.value()).map(ReplicaSizes::size);
+        return nodes.observations().replica(node.value(), volume.value()).map(size);
       }
 
       @Override
       public Optional<Size> of(Member member, VolumeId volume) {
-        return nodes.observations().replica(member, volume).map(ReplicaSizes::size);
+        return nodes.observations().replica(member, volume).map(size);
       }
     };
-  }
-
-  private static Size size(ObservedReplica replica) {
-    return new Size(replica.storedBytes(), replica.snapshotStoredBytes(), replica.mappedBytes());
   }
 
   /** Tells apart two replicas in different disk classes of one node. */

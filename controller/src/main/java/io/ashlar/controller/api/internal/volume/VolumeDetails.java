@@ -8,6 +8,7 @@ import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.internal.health.Observations;
 import io.ashlar.controller.internal.health.Presence;
 import io.ashlar.controller.internal.space.Ledger;
+import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeAgents;
@@ -90,7 +91,8 @@ final class VolumeDetails {
   }
 
   long sharedBytes(VolumeRecord volume) {
-    return ledger.get().shared(volume).bytes();
+    ReplicaSizes sizes = ReplicaSizes.withUncompressedSnapshots(context.cluster().nodes());
+    return ledger.get().shared(volume, sizes).bytes();
   }
 
   Optional<ReplicaUsage> usage(VolumeRecord volume) {
