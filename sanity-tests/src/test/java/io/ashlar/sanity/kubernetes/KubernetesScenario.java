@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("server")
 abstract class KubernetesScenario {
   static final Duration SETTLE = Duration.ofMinutes(4);
+  static final boolean LARGE_COUNTS = "full".equals(System.getProperty("ashlar.length"));
 
   /**
    * Chart values. The nodes share a few cores, of which start-up caches and the optimizing compiler
@@ -38,6 +39,11 @@ abstract class KubernetesScenario {
           "No cluster is named. Use sanity-tests/kubernetes/run or run-on.");
     }
     return new Kube(Path.of(System.getProperty("ashlar.top")), Path.of(dir));
+  }
+
+  /** Adds {@link #NO_WARM_UP}, except at large counts: a release is tested as it is shipped. */
+  static String warmUpOnlyIfLarge(String values) {
+    return LARGE_COUNTS ? values : NO_WARM_UP + "," + values;
   }
 
   final void ensureInstalled() throws Exception {

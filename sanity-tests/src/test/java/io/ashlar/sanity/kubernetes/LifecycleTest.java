@@ -42,7 +42,7 @@ final class LifecycleTest extends KubernetesScenario {
   void dataOutlivesAnUpgradeANodeAndARestore() throws Exception {
     installLastRelease();
     shell("tar -xzf $ASHLAR_PACKAGES/$tarball_file --strip-components=1");
-    if ("full".equals(System.getProperty("ashlar.length"))) {
+    if (LARGE_COUNTS) {
       upgradeAndRollBack();
     }
     upgrade();
@@ -58,7 +58,8 @@ final class LifecycleTest extends KubernetesScenario {
   private void installLastRelease() throws Exception {
     Path bucket = Files.createDirectories(kube.onNode("shared", "/backup"));
     installation.install(
-        releaseWithImage(Release.latest().toString()), NO_WARM_UP, "backup.hostPath=" + bucket);
+        releaseWithImage(Release.latest().toString()),
+        warmUpOnlyIfLarge("backup.hostPath=" + bucket));
     writer =
         new Writer(kube, "data", false)
             .labelled("ashlar.io/fenced: \"true\"")

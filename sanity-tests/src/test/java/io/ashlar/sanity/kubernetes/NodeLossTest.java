@@ -34,7 +34,7 @@ final class NodeLossTest extends KubernetesScenario {
             Arguments.of("cut", "heal", false),
             Arguments.of("poweroff", "start", false),
             Arguments.of("cut", "heal", true))
-        .limit("full".equals(System.getProperty("ashlar.length")) ? 4 : 2);
+        .limit(LARGE_COUNTS ? 4 : 2);
   }
 
   @ParameterizedTest
