@@ -35,7 +35,8 @@ public enum ParameterType {
   RESTORE_POINT("the id of a backup, a volume or a cluster, or newest"),
   READ_POLICY("zone, any or nearest"),
   CLONE_MODE("full or linked"),
-  INODE_RATIO("a size from 4Ki to 64Mi");
+  INODE_RATIO("a size from 4Ki to 64Mi"),
+  GROUP("a name such as zookeeper, or none");
 
   private static final String PERCENT = " ?(%|pct|percent)";
 
@@ -66,6 +67,7 @@ public enum ParameterType {
           matching(lower.replaceFirst("always[-_ ]on", "alwayson"), "soft|hard|alwayson")
               .or(() -> COUNT.canonical(text));
       case LABEL_KEY -> matching(text, LabelSelector.KEY);
+      case GROUP -> matching(lower.equals("none") ? lower : text, LabelSelector.KEY);
       case SELECTOR -> LabelSelector.parse(text).map(_ -> text);
       case NODE -> matching(text, "\\S+");
       case SECTOR -> matching(lower.replaceFirst("^4k(i|ib|b)?$", "4096"), "512|4096");

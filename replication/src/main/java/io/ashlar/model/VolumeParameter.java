@@ -146,7 +146,7 @@ public enum VolumeParameter {
       "The production checklist asks for no backup or drill of the volume, as for a cache."),
   MEMBER_GROUP(
       Support.MUTABLE,
-      ParameterType.LABEL_KEY,
+      ParameterType.GROUP,
       "",
       "Keeps the single replicas of a namespace's volumes with this value apart; none opts out. By"
           + " default, claims that differ only in their last number form a group."),

@@ -24,6 +24,14 @@ final class VolumeParameterTest {
   }
 
   @Test
+  void aMemberGroupKeepsItsCaseUnlessItOptsOut() {
+    ParameterType type = VolumeParameter.MEMBER_GROUP.type();
+    assertThat(type.canonical("None")).contains("none");
+    assertThat(type.canonical("ZooKeeper")).contains("ZooKeeper");
+    assertThat(type.canonical("two words")).isEmpty();
+  }
+
+  @Test
   void theReferencePageMatchesTheTable() throws Exception {
     String page = Files.readString(PAGE);
     String expected =
