@@ -42,10 +42,14 @@ final class NodeDaemon implements AutoCloseable {
   private final LocalEndpoints endpoints;
   private final Telemetry telemetry;
 
-  static NodeDaemon start(NodeConfig config) throws IOException, InterruptedException {
+  /**
+   * @param beforeServing runs after the waits for the lock and the first disks, and before any I/O
+   */
+  static NodeDaemon start(NodeConfig config, Runnable beforeServing)
+      throws IOException, InterruptedException {
     AtomicReference<ClusterConnections> connected = new AtomicReference<>();
     try {
-      return new NodeDaemon(config, connected);
+      return new NodeDaemon(config, connected, beforeServing);
     } catch (IOException | RuntimeException failed) {
       if (connected.get() != null) {
         connected.get().reportFailedStart(failed);
@@ -54,7 +58,8 @@ final class NodeDaemon implements AutoCloseable {
     }
   }
 
-  private NodeDaemon(NodeConfig config, AtomicReference<ClusterConnections> connected)
+  private NodeDaemon(
+      NodeConfig config, AtomicReference<ClusterConnections> connected, Runnable beforeServing)
       throws IOException, InterruptedException {
     LOG.info("event=starting node={} data_loops={}", config.node(), config.scheduling().loops());
     config.kubelet().ifPresent(RegistrationOptions::requireFolder);
@@ -66,12 +71,9 @@ final class NodeDaemon implements AutoCloseable {
     PendingDisks pendingDisks = new PendingDisks(node);
     this.cluster = new ClusterConnections(node, telemetry, pendingDisks.memory, VERSION);
     connected.set(cluster);
-    this.engine =
-        new Engine(
-            node,
-            cluster,
-            pendingDisks.await(cluster.controller, cluster.diskClusterId()),
-            telemetry.problems);
+    PendingDisks.Opened opened = pendingDisks.await(cluster.controller, cluster.diskClusterId());
+    beforeServing.run();
+    this.engine = new Engine(node, cluster, opened, telemetry.problems);
     this.devices = new VolumeDevices(node, cluster.controller, engine, telemetry.metrics);
     cluster.network.start(engine::listen, cluster.controller::advertise);
     LOG.info("event=codecs_loaded {}", codecs.result());

@@ -13,8 +13,8 @@ import io.ashlar.node.disk.RosterDamagedException;
 import io.ashlar.store.StoreOpenException;
 import io.ashlar.tls.Tls;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -25,6 +25,9 @@ import picocli.CommandLine;
  */
 public final class NodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
+
+  /** A disk class can take any time to open. After this, a stop has the effect of a crash. */
+  private static final Duration START_TIMEOUT_AT_STOP = Duration.ofSeconds(15);
 
   private NodeMain() {}
 
@@ -103,21 +106,17 @@ public final class NodeMain {
   /** Until SIGTERM or SIGINT. */
   private static void serve(NodeConfig config) throws IOException, InterruptedException {
     Preload.ifRecording();
-    NodeDaemon daemon = NodeDaemon.start(config);
-    if (Preload.recording()) {
-      daemon.rehearse();
+    ShutdownHook hook = new ShutdownHook(START_TIMEOUT_AT_STOP);
+    try {
+      NodeDaemon daemon = NodeDaemon.start(config, hook::install);
+      if (Preload.recording()) {
+        daemon.rehearse();
+      }
+      hook.started(daemon::close);
+      Succession.started(config.stateDir(), daemon::hasHungDisk);
+    } finally {
+      hook.startEnded();
     }
-    CountDownLatch ended = new CountDownLatch(1);
-    Runtime.getRuntime()
-        .addShutdownHook(
-            Thread.ofPlatform()
-                .name("shutdown")
-                .unstarted(
-                    () -> {
-                      daemon.close();
-                      ended.countDown();
-                    }));
-    Succession.started(config.stateDir(), daemon::hasHungDisk);
-    ended.await();
+    hook.awaitStop();
   }
 }
