@@ -138,6 +138,10 @@ final class DependencyFaultsTest {
     cluster.write(sole, "node1");
     cluster.volume("second", "node1", 0);
     cluster.volume("third", "node1", 0);
+    // The full pool would move them to a node whose disk a later cell destroys.
+    for (String name : List.of("sole", "second", "third")) {
+      cluster.ashlar("volume set " + name + " node-selector=topology.ashlar.io/node=node1");
+    }
     replicated = cluster.volume("replicated", "node1", 1);
     unrelated = cluster.volume("unrelated", "node3", 0);
     for (String name : List.of("share", "other")) {
