@@ -39,6 +39,10 @@ record ReleaseFixtures(Path directory) {
     return hasLevel5() && !directory.endsWith("5a8fae9a");
   }
 
+  boolean hasLevel7() {
+    return hasLevel6() && !directory.endsWith("16bbf491");
+  }
+
   byte[] database() throws IOException {
     return gunzip("cluster.db.gz");
   }

@@ -154,6 +154,10 @@ final class ReleasedRecordsTest {
       assertLevel6Records(store, volumes);
       volumes.keySet().removeAll(List.of("exempt", "taken-over"));
     }
+    if (release.hasLevel7()) {
+      assertLevel7Records(store, volumes);
+      volumes.keySet().removeAll(List.of("member", "repaired"));
+    }
     if (release.hasLevel2()) {
       assertThat(pending.rollbackUnstarted()).contains(true);
     }
@@ -292,6 +296,16 @@ final class ReleasedRecordsTest {
         .anyMatch(it -> it.notes().stream().anyMatch(note -> note.startsWith("taken.")));
     Class<?> time = Class.forName(TrustedTime.class.getName() + "$Saved");
     assertThat(read(store, Collection.CLUSTER, "time", time)).hasNoNullFieldsOrProperties();
+  }
+
+  private static void assertLevel7Records(ClusterStore store, Map<String, VolumeRecord> volumes)
+      throws IOException {
+    assertThat(volumes.get("member").spec().settings())
+        .containsEntry("ashlar.io/member-group", "zookeeper")
+        .containsEntry("ashlar.io/stay-on-drain", "true");
+    assertThat(volumes.get("repaired").repair().orElseThrow().succeeded()).isTrue();
+    assertThat(read(store, Collection.SCHEDULES, "spelled", ScheduleRecord.class).spec().cron())
+        .isEqualTo("@every 1h30m");
   }
 
   private int backupCount() {

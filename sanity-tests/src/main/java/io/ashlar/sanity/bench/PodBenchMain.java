@@ -106,7 +106,7 @@ public final class PodBenchMain implements Callable<Integer> {
       names = "--release",
       paramLabel = "COMMIT",
       description = "What the release subjects run. Default: ${DEFAULT-VALUE}.")
-  String release = "16bbf491";
+  String release = "e03d501f";
 
   @Option(
       names = "--disk-profile",

@@ -66,6 +66,9 @@ final class FixtureWorkload {
     if (release.hasLevel6()) {
       new Level6Workload(cluster, this).populate();
     }
+    if (release.hasLevel7()) {
+      new Level7Workload(cluster, this).populate();
+    }
     // Leaves an outdated replica, a replica tombstone and an unfinished change in the records.
     cluster.act("poweroff", "node2");
     write("attached", 2 * BLOCK);

@@ -65,6 +65,13 @@ record LiveFacts(FixtureCluster cluster, Release release) {
   private static final List<String> LEVEL_6_SETTINGS =
       List.of("bytes-per-inode=4Ki", "backup-exempt=true", "backup-exempt=false");
 
+  private static final List<String> LEVEL_7_SETTINGS =
+      List.of(
+          "member-group=zookeeper",
+          "member-group=none",
+          "stay-on-drain=true",
+          "stay-on-drain=false");
+
   /** The served OpenAPI document, and which of its routes reach a handler. */
   Set<String> jsonApi() throws IOException, InterruptedException {
     JsonNode document = cluster.fetch("/openapi.json");
@@ -148,6 +155,9 @@ record LiveFacts(FixtureCluster cluster, Release release) {
       }
       if (release.hasLevel6()) {
         probeSettings(facts, prefix, LEVEL_6_SETTINGS);
+      }
+      if (release.hasLevel7()) {
+        probeSettings(facts, prefix, LEVEL_7_SETTINGS);
       }
     }
     return facts;

@@ -2,10 +2,12 @@ package io.ashlar.sanity.compat;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.locate;
+import static io.ashlar.sanity.internal.fixture.Checkout.run;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The releases that this checkout stays compatible with, oldest first. */
@@ -15,7 +17,11 @@ public enum Release {
   V0_3_0("94c827a4", 3),
   V0_4_0("d3f74c57", 4),
   V0_5_0("5a8fae9a", 5),
-  V0_6_0("16bbf491", 6);
+  V0_6_0("16bbf491", 6),
+  V0_7_0("e03d501f", 7);
+
+  private static final Pattern FORMATS =
+      Pattern.compile("/main/.*/(store/format|ashlar/backup|state|recovery)/|/crds/");
 
   private final String commit;
   private final int featureLevel;
@@ -31,11 +37,38 @@ public enum Release {
   }
 
   /** The releases that cluster tests run with: all, or the commits in -Dashlar.releases. */
-  static List<Release> selected() {
+  static List<Release> selected() throws IOException, InterruptedException {
     String commits = System.getProperty("ashlar.releases");
-    return commits == null
-        ? List.of(values())
+    if (commits == null) {
+      return List.of(values());
+    }
+    return commits.equals("between")
+        ? between()
         : Stream.of(commits.split(",")).map(Release::ofCommit).toList();
+  }
+
+  /**
+   * Those after the first and before the last. CI takes one in turn, unless a format has changed.
+   */
+  private static List<Release> between() throws IOException, InterruptedException {
+    List<Release> all = List.of(values()).subList(1, values().length - 1);
+    if (!"short".equals(System.getenv("ASHLAR_COUNTS")) || hasFormatChanged()) {
+      return all;
+    }
+    int commits = Integer.parseInt(run("git", "-C", TOP, "rev-list", "--count", "HEAD"));
+    return List.of(all.get(commits % all.size()));
+  }
+
+  private static boolean hasFormatChanged() throws IOException, InterruptedException {
+    String base = System.getenv().getOrDefault("ASHLAR_BASE", "");
+    if (base.isEmpty()) {
+      return false;
+    }
+    try {
+      return FORMATS.matcher(run("git", "-C", TOP, "diff", "--name-only", base, "--")).find();
+    } catch (IOException unknownBase) {
+      return true;
+    }
   }
 
   public static Release latest() {
@@ -81,6 +114,11 @@ public enum Release {
   /** Whether it has comparisons, takeover notes and the other features of level 6. */
   boolean hasLevel6() {
     return featureLevel >= 6;
+  }
+
+  /** Whether it has repairs, member groups and the other features of level 7. */
+  boolean hasLevel7() {
+    return featureLevel >= 7;
   }
 
   /** The release's source tree, built on first use. */

@@ -54,23 +54,11 @@ import org.junit.jupiter.params.provider.MethodSource;
       "pom\\.xml$"
     },
     tests = {"ReleasedClusterTest", "ReleasedRecoveryTest"},
-    properties = "ashlar.releases=16bbf491")
+    properties = "ashlar.releases=e03d501f")
 @Check(
     name = "15-compatibility",
     tests = {"ReleasedClusterTest", "ReleasedRecoveryTest"},
-    properties = "ashlar.releases=5a8fae9a")
-@Check(
-    name = "15-compatibility",
-    tests = {"ReleasedClusterTest", "ReleasedRecoveryTest"},
-    properties = "ashlar.releases=d3f74c57")
-@Check(
-    name = "15-compatibility",
-    tests = {"ReleasedClusterTest", "ReleasedRecoveryTest"},
-    properties = "ashlar.releases=94c827a4")
-@Check(
-    name = "15-compatibility",
-    tests = {"ReleasedClusterTest", "ReleasedRecoveryTest"},
-    properties = "ashlar.releases=ec534e11")
+    properties = "ashlar.releases=between")
 @Check(
     name = "15-compatibility",
     tests = {"ReleasedClusterTest", "ReleasedRecoveryTest"},

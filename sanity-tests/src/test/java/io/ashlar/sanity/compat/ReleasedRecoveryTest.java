@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ReleasedRecoveryTest {
   @TempDir Path work;
 
-  static Stream<Release> releases() {
+  static Stream<Release> releases() throws Exception {
     return Release.selected().stream().filter(Release::hasLevel2);
   }
 
