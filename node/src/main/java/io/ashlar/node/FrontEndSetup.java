@@ -12,6 +12,7 @@ import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
 import io.ashlar.node.frontend.internal.SocketFrontEnd;
 import io.ashlar.node.frontend.internal.UdevRules;
+import io.ashlar.node.frontend.internal.queue.RequestBudget;
 import io.ashlar.node.frontend.nbd.NbdDriver;
 import io.ashlar.node.frontend.ublk.UblkDriver;
 import io.ashlar.node.loop.PerLoop;
@@ -46,14 +47,16 @@ final class FrontEndSetup {
     UdevRules.HOST.install();
     FuseOptions fuse = FuseOptions.of(tag, config.stateDir().resolve("fuse"), config.deviceDir());
     Path nbdIdentities = config.stateDir().resolve("devices/nbd-indexes");
+    RequestBudget budget = new RequestBudget();
     return new FrontEndRouter(
         Map.of(
             FrontEndKind.UBLK,
-            withDriver("ublk", new UblkDriver(loops, refusal -> ublkRefusal = refusal), loops),
+            withDriver(
+                "ublk", new UblkDriver(loops, refusal -> ublkRefusal = refusal, budget), loops),
             FrontEndKind.NBD,
-            withDriver("nbd", NbdDriver.recordingIn(nbdIdentities, loops), loops),
+            withDriver("nbd", NbdDriver.recordingIn(nbdIdentities, loops, budget), loops),
             FrontEndKind.FUSE,
-            new FuseFrontend(fuse, holder).atLevel(featureLevel),
+            new FuseFrontend(fuse, holder, budget).atLevel(featureLevel),
             FrontEndKind.SOCKET,
             new SocketFrontEnd(config.nbdSocket())),
         this::choiceForNewDevice);

@@ -36,7 +36,8 @@ public enum ParameterType {
   READ_POLICY("zone, any or nearest"),
   CLONE_MODE("full or linked"),
   INODE_RATIO("a size from 4Ki to 64Mi"),
-  GROUP("a name such as zookeeper, or none");
+  GROUP("a name such as zookeeper, or none"),
+  READ_AHEAD("a size from 4Ki to 64Mi");
 
   private static final String PERCENT = " ?(%|pct|percent)";
 
@@ -74,7 +75,7 @@ public enum ParameterType {
       case IOPS -> limit(lower.replaceFirst("(?<=[0-9])k$", "000"), Long::parseLong, 10);
       case BANDWIDTH -> limit(lower.replaceFirst("/s$", ""), ByteSizes::parse, 1 << 20);
       case CLONE_MODE -> matching(lower, "full|linked");
-      case INODE_RATIO -> inodeRatio(lower);
+      case INODE_RATIO, READ_AHEAD -> blockTo64Mi(lower);
       case SQUASH -> matching(lower, "none|root|rootuid|all");
       case READ_POLICY ->
           matching(
@@ -127,8 +128,8 @@ public enum ParameterType {
     }
   }
 
-  /** From one inode for each block to the most that mke2fs accepts. */
-  private static Optional<String> inodeRatio(String text) {
+  /** In bytes. mke2fs accepts no larger inode ratio. */
+  private static Optional<String> blockTo64Mi(String text) {
     try {
       long bytes = ByteSizes.parse(text);
       return bytes >= 4 << 10 && bytes <= 64 << 20

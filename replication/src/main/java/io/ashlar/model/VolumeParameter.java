@@ -156,6 +156,12 @@ public enum VolumeParameter {
       "false",
       "A Kubernetes drain leaves a single replica on its node. It is lost if that machine is"
           + " deleted."),
+  READ_AHEAD(
+      Support.MUTABLE,
+      ParameterType.READ_AHEAD,
+      "1Mi",
+      "How much the kernel reads ahead of a buffered read, and around a fault in a mapped file. A"
+          + " change applies when the volume is next mounted."),
   NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),

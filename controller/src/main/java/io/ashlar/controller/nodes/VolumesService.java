@@ -392,6 +392,10 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     if (!bytesPerInode.isEmpty()) {
       view = view.toBuilder().setBytesPerInode(Integer.parseInt(bytesPerInode)).build();
     }
+    String readAhead = volume.value().spec().settings().get(VolumeParameter.READ_AHEAD.key());
+    if (readAhead != null) {
+      view = view.toBuilder().setReadAheadBytes(Integer.parseInt(readAhead)).build();
+    }
     if (volumes.allows(Feature.LINK_REPORTS)) {
       view =
           view.toBuilder()

@@ -249,6 +249,9 @@ public record VolumeSpec(
 
   /** The feature level that the keys of its settings need. */
   int settingsLevel() {
+    if (settings.containsKey(VolumeParameter.READ_AHEAD.key())) {
+      return Feature.READ_AHEAD_PARAMETER.level();
+    }
     if (settings.containsKey(VolumeParameter.MEMBER_GROUP.key())
         || settings.containsKey(VolumeParameter.STAY_ON_DRAIN.key())) {
       return Feature.MEMBER_PARAMETERS.level();

@@ -61,6 +61,15 @@ final class AttachedDevice implements BlockDevice {
     return ages.sample(now, behind == null && !waiting.isEmpty());
   }
 
+  /** Whether no request is here, and none has completed since the last sample. */
+  boolean hasBeenIdle() {
+    return waiting.isEmpty() && ages.hasBeenIdle();
+  }
+
+  boolean waitsForSpace() {
+    return behind != null && !waiting.isEmpty();
+  }
+
   long oldestRequestNanos() {
     return ages.oldestNanos();
   }

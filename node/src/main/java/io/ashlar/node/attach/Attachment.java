@@ -12,6 +12,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
+import io.ashlar.node.attach.KernelStall.Activity;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.loop.PerLoop;
@@ -127,6 +128,10 @@ final class Attachment {
   private final LongConsumer whenGrown;
 
   private volatile boolean leaving;
+  private volatile boolean stalled;
+
+  /** From the volume's record; 0 for the default. Guarded by the volume's lock. */
+  int readAheadBytes;
 
   /** The device that applies the limits now. Loop thread only. */
   private ThrottledDevice limiting;
@@ -319,20 +324,36 @@ final class Attachment {
         .orElseGet(() -> context.waitingFor(volume));
   }
 
-  /** Calls the listener on the loop if requests do not complete. Does not block. */
-  void findStall(BiConsumer<VolumeId, String> listener) {
+  /** Call every second. Both callbacks run on the loop, the first only during a stall. */
+  void sampleRequests(BiConsumer<VolumeId, String> onStall, Consumer<Activity> then) {
     loop.execute(
         () -> {
-          if (device.sampleStall(context.clock.nanos())) {
+          Activity activity = activity();
+          stalled = device.sampleStall(context.clock.nanos());
+          if (stalled) {
             String cause =
                 coordinators
                     .find(volume)
                     .map(it -> it.machine().waitingFor())
                     .orElse("no coordinator runs on this node");
-            listener.accept(
+            onStall.accept(
                 volume, "requests do not complete" + (cause.isEmpty() ? "" : " (" + cause + ")"));
           }
+          then.accept(activity);
         });
+  }
+
+  /** Since the last sample. */
+  private Activity activity() {
+    if (!throttled.isIdle() || device.waitsForSpace()) {
+      return Activity.DELAYING;
+    }
+    return device.hasBeenIdle() ? Activity.IDLE : Activity.BUSY;
+  }
+
+  /** Whether the last sample found a stall. Does not block. */
+  boolean wasStalled() {
+    return stalled;
   }
 
   /** Does not block. */

@@ -18,6 +18,7 @@ import io.ashlar.node.frontend.fuse.FuseVolume;
 import io.ashlar.node.frontend.nbd.Exports;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.mount.internal.PageCache;
 import io.ashlar.node.qos.FairScheduler;
 import io.ashlar.seal.VolumeKey;
 import io.grpc.Status;
@@ -55,6 +56,7 @@ public final class Attachments implements AutoCloseable {
   private final FrontEnd frontEnd;
   private final AttachmentNotes notes;
   private final AttachmentKeys keys;
+  private final StallWatch stalls;
 
   private final ExecutorService work =
       Executors.newCachedThreadPool(
@@ -105,6 +107,7 @@ public final class Attachments implements AutoCloseable {
     this.frontEnd = frontEnd;
     this.notes = notes;
     this.keys = keys;
+    this.stalls = new StallWatch(context, frontEnd, attached, resuming);
   }
 
   /**
@@ -274,6 +277,8 @@ public final class Attachments implements AutoCloseable {
       }
       ExposedDevice device = frontEnd.attach(spec);
       resuming.remove(volume);
+      current.readAheadBytes = view.getReadAheadBytes();
+      tunePageCache(volume);
       return device;
     }
   }
@@ -390,9 +395,9 @@ public final class Attachments implements AutoCloseable {
     return resuming.contains(volume) || attached.containsKey(volume);
   }
 
-  /** Call every second. The listener gets each stalled volume with the cause, on its loop. */
+  /** Call every second. The listener gets each stalled volume with the cause, on any thread. */
   public void findStalls(BiConsumer<VolumeId, String> listener) {
-    attached.values().forEach(it -> it.findStall(listener));
+    stalls.sample(listener);
   }
 
   /** By volume id. Blocks. */
@@ -421,7 +426,7 @@ public final class Attachments implements AutoCloseable {
           .asRuntimeException();
     }
     synchronized (lock(volume)) {
-      frontEnd.resize(volume, sizeBytes);
+      resizeDevice(volume, sizeBytes);
       return findDevice(volume)
           .orElseThrow(() -> new IOException("volume " + volume + " is not attached"));
     }
@@ -464,7 +469,20 @@ public final class Attachments implements AutoCloseable {
       }
     }
     synchronized (lock(volume)) {
-      frontEnd.resize(volume, sizeBytes);
+      resizeDevice(volume, sizeBytes);
+    }
+  }
+
+  /** Some kernels reset the read-ahead of an NBD device with its size. */
+  private void resizeDevice(VolumeId volume, long sizeBytes) throws IOException {
+    frontEnd.resize(volume, sizeBytes);
+    tunePageCache(volume);
+  }
+
+  private void tunePageCache(VolumeId volume) {
+    Optional<? extends ExposedDevice> device = findDevice(volume);
+    if (device.isPresent() && device.get().isKernelDevice()) {
+      PageCache.tune(device.get().devicePath(), attached.get(volume).readAheadBytes);
     }
   }
 

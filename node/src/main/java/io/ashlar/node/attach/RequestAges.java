@@ -49,6 +49,11 @@ final class RequestAges {
         || oldestNanos >= OVERTAKEN_NANOS_MAX;
   }
 
+  /** Whether no request is unfinished, and none has finished since the last sample. */
+  boolean hasBeenIdle() {
+    return !progressed && unfinished[0] + unfinished[1] == 0;
+  }
+
   /** At the last sample. */
   long oldestNanos() {
     return oldestNanos;

@@ -7,6 +7,7 @@ import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.fuse.FuseFrontend;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.Mounter;
+import io.ashlar.node.mount.internal.PageCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,7 @@ final class PointDevice implements AutoCloseable {
                     served,
                     served.loop))
             .devicePath();
+    PageCache.tune(path, 0);
   }
 
   /**

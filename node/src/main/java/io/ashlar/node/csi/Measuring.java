@@ -146,6 +146,7 @@ final class Measuring {
     }
     AttachedVolume grown = attacher.resize(volume);
     requireRange(request, grown.sizeBytes());
+    mounts.readOnlyDevices.grow(volume);
     if (!mounts.isNode(volume, entry) && !entry.isFileSystemReadOnly()) {
       growFileSystem(volume, entry, grown, path);
     }

@@ -19,10 +19,13 @@ import java.util.Optional;
  * name.
  */
 final class NodeMounts {
+  final ReadOnlyDevices readOnlyDevices;
+
   private final Path deviceDir;
 
   NodeMounts(Path deviceDir) {
     this.deviceDir = deviceDir;
+    this.readOnlyDevices = new ReadOnlyDevices(deviceDir);
   }
 
   Path deviceDir() {
@@ -66,6 +69,9 @@ final class NodeMounts {
 
   /** Of the present device; not of one that it replaced, whose node was deleted. */
   boolean isAlive(VolumeId volume, MountEntry entry) {
+    if (ReadOnlyDevices.isBound(entry)) {
+      return readOnlyDevices.isCurrent(volume, entry);
+    }
     return isNode(volume, entry)
         ? !entry.isOfDeleted()
         : number(volume).filter(entry.device()::equals).isPresent();
@@ -108,7 +114,9 @@ final class NodeMounts {
     Map<VolumeId, List<MountEntry>> found = new HashMap<>();
     for (MountEntry entry : table.entries()) {
       boolean atHome = home.isPresent() && home.get().device().equals(entry.device());
-      (atHome ? volumeIn(nodeFolder, entry.rootPath()) : volumeIn(folder, entry.source()))
+      (atHome
+              ? volumeIn(nodeFolder, ReadOnlyDevices.rootOf(entry))
+              : volumeIn(folder, entry.source()))
           .ifPresent(volume -> found.computeIfAbsent(volume, any -> new ArrayList<>()).add(entry));
     }
     return found;

@@ -82,10 +82,10 @@ final class Publishing {
     requireOnlyTarget(volume, use, request.getStagingTargetPath());
     createTarget(target, use.block());
     try {
-      // A bind does not protect a device node: block volumes are read-only as a whole, by
-      // ControllerPublish, or not.
       if (readOnly && !use.block()) {
         bindReadOnly(volume, source, target);
+      } else if (readOnly && !DeviceUsers.isReadOnly(mounts.number(volume).orElseThrow())) {
+        mounter.bind(mounts.readOnlyDevices.create(volume, target), target, List.of());
       } else {
         records.publishedWritable(volume, target);
         mounter.bind(source, target, List.of());
@@ -235,10 +235,13 @@ final class Publishing {
           target,
           mounts.isNode(volume, entry) ? DeviceNodes.numberOf(target).toString() : entry.device());
       mounter.unmountDead(target);
+      mounts.readOnlyDevices.remove(volume, target);
       return false;
     }
     boolean same = use.block() == mounts.isNode(volume, entry);
-    boolean sameWay = use.block() || entry.isReadOnly() == readOnly;
+    // Releases before 0.8.0 bound the writable device to a read-only target too.
+    boolean sameWay =
+        use.block() ? readOnly || !ReadOnlyDevices.isBound(entry) : entry.isReadOnly() == readOnly;
     if (same && !sameWay && readOnly && !records.isPublishedWritable(volume, target)) {
       mounter.unmount(target); // an older release died between its bind and its remount
       return false;
@@ -315,6 +318,7 @@ final class Publishing {
       }
       mounter.unmountDead(target);
     }
+    mounts.readOnlyDevices.remove(volume, target);
     records.unpublished(volume, target);
     removeTarget(target);
     log.info("unpublished volume={} target={}", volume, target);

@@ -396,6 +396,7 @@ final class Staging {
           volume,
           left.getFirst().mountPoint());
     }
+    mounts.readOnlyDevices.removeAll(volume);
     StageRecords.Stage stage = records.stage(volume).orElse(StageRecords.Stage.of(there));
     if (stage.isAt(path) && !stage.readOnly()) {
       devices.quiesceIfLeaked(volume, path);

@@ -1,6 +1,8 @@
 package io.ashlar.node.frontend;
 
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
+import io.ashlar.node.frontend.internal.queue.KernelQueue;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +32,18 @@ public interface FrontEnd {
 
   /** Disconnects the device from the volume for good. Its users get I/O errors. */
   void abandon(VolumeId volume) throws IOException;
+
+  /** The queue of the volume's device, also before a takeover. Needs no serialization. */
+  default Optional<KernelQueue> kernelQueue(VolumeId volume) throws IOException {
+    return Optional.empty();
+  }
+
+  /**
+   * Has the kernel deliver the device's unanswered requests again. For a volume that holds none of
+   * them. Does not block, and needs no serialization.
+   */
+  @Internal
+  default void renew(VolumeId volume) {}
 
   /** Volumes with abandoned devices that need a {@link #sweep} after a daemon restart. */
   default Set<VolumeId> volumesToSweep() throws IOException {

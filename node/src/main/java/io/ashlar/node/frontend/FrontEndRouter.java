@@ -1,6 +1,8 @@
 package io.ashlar.node.frontend;
 
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
+import io.ashlar.node.frontend.internal.queue.KernelQueue;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -75,6 +77,24 @@ public final class FrontEndRouter implements FrontEnd {
   @Override
   public void abandon(VolumeId volume) throws IOException {
     forEach(each -> each.abandon(volume));
+  }
+
+  /** FUSE comes last: it goes by the device node, which the others create too. */
+  @Override
+  public Optional<KernelQueue> kernelQueue(VolumeId volume) throws IOException {
+    for (FrontEnd each : frontEnds.values()) {
+      Optional<KernelQueue> queue = each.kernelQueue(volume);
+      if (queue.isPresent()) {
+        return queue;
+      }
+    }
+    return Optional.empty();
+  }
+
+  @Internal
+  @Override
+  public void renew(VolumeId volume) {
+    frontEnds.values().forEach(each -> each.renew(volume));
   }
 
   @Override

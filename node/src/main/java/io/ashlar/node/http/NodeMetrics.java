@@ -8,6 +8,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.ResyncBudget;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -229,6 +230,19 @@ public final class NodeMetrics {
         "Incoming resyncs that wait for a slot.",
         none,
         () -> sum(resyncsQueued));
+    var _ = deviceRenewals();
+  }
+
+  @Internal
+  public void deviceRenewed() {
+    deviceRenewals().increment();
+  }
+
+  private Counter deviceRenewals() {
+    return counter(
+        "ashlar_node_device_renewals",
+        "Times the daemon renewed the kernel connection of a stuck device. Each is a bug.",
+        Tags.empty());
   }
 
   /** Called on the loop. */

@@ -6,6 +6,7 @@ import io.ashlar.block.DeviceGeometry;
 import io.ashlar.env.Clock;
 import io.ashlar.env.Timers;
 import io.ashlar.model.IoLimits;
+import io.ashlar.model.internal.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -61,7 +62,9 @@ public final class ThrottledDevice implements BlockDevice {
     return waitedNanos;
   }
 
-  private boolean isIdle() {
+  /** Whether no request waits here. */
+  @Internal
+  public boolean isIdle() {
     return reads.isEmpty() && writes.isEmpty();
   }
 

@@ -35,6 +35,7 @@ import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
 import io.ashlar.node.mount.Usage;
+import io.ashlar.sys.DeviceNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -315,6 +316,46 @@ final class NodeServiceKernelTest {
     assertThat(target()).doesNotExist();
     unstage();
     assertThat(staging()).isEmptyDirectory();
+  }
+
+  @Test
+  void aReadOnlyTargetOfABlockVolumeRefusesWritesBesideAWritableOne() throws IOException {
+    VolumeCapability shared =
+        block().toBuilder()
+            .setAccessMode(
+                VolumeCapability.AccessMode.newBuilder().setMode(Mode.SINGLE_NODE_MULTI_WRITER))
+            .build();
+    Path reader = target().resolveSibling("reader");
+    NodePublishVolumeRequest readOnly =
+        publish(shared, reader).toBuilder().setReadonly(true).build();
+    node.nodeStageVolume(stage(shared));
+    node.nodePublishVolume(readOnly);
+    node.nodePublishVolume(readOnly);
+    node.nodePublishVolume(publish(shared, target()));
+    refused(
+        Status.Code.ALREADY_EXISTS,
+        "in another way",
+        () -> node.nodePublishVolume(publish(shared, reader)));
+    Path loop = Path.of("/sys/dev/block", DeviceNodes.numberOf(reader).toString(), "loop");
+    assertThat(loop).exists();
+
+    String write = "dd if=/dev/urandom of=$0 bs=4k count=1 conv=fsync";
+    assertThat(ChildProcess.run(LIMIT, List.of("sh", "-c", write, reader.toString())).isOk())
+        .isFalse();
+    ChildProcess.require(LIMIT, List.of("sh", "-c", write, target().toString()));
+    attacher.expand(ID, 80 * MIB);
+    node.nodeExpandVolume(expand(ID, reader.toString()));
+    ChildProcess.require(LIMIT, List.of("cmp", reader.toString(), target().toString()));
+    assertThat(
+            node.nodeGetVolumeStats(stats(ID, reader.toString()))
+                .getVolumeCondition()
+                .getAbnormal())
+        .isFalse();
+
+    unpublish(reader);
+    unpublish(target());
+    assertThat(loop).doesNotExist();
+    unstage();
   }
 
   @Test

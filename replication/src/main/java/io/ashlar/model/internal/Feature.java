@@ -132,6 +132,8 @@ public enum Feature {
   INODE_AND_BACKUP_PARAMETERS(6),
   /** The parameters member-group and stay-on-drain. */
   MEMBER_PARAMETERS(7),
+  /** The parameter read-ahead. */
+  READ_AHEAD_PARAMETER(8),
   /** Heartbeat replies say that a pool claim is new, and that the kubelet reports a shutdown. */
   PLATFORM_NOTICES(6),
   /** The default tag of a node's loop devices is derived from its name. */

@@ -1,6 +1,7 @@
 package io.ashlar.node.frontend.driver;
 
 import io.ashlar.block.BlockDevice;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.node.frontend.DeviceSpec;
 import java.io.IOException;
 import java.util.Map;
@@ -16,6 +17,10 @@ public interface BlockDriver {
 
     /** False once the device was removed, by us or by an administrator. Does not block. */
     boolean isConnected();
+
+    /** Has the kernel deliver its unanswered requests again. Does not block. */
+    @Internal
+    default void renew() {}
 
     /** The caller then lets the requests in flight complete, before it resizes. */
     default void beginResize() throws IOException {}

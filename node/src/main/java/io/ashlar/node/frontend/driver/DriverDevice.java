@@ -3,10 +3,12 @@ package io.ashlar.node.frontend.driver;
 import io.ashlar.node.frontend.DeviceFlush;
 import io.ashlar.node.frontend.DeviceStalledException;
 import io.ashlar.node.frontend.ExposedDevice;
+import io.ashlar.node.frontend.internal.queue.KernelQueue;
 import io.ashlar.sys.DeviceNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -125,6 +127,15 @@ final class DriverDevice implements ExposedDevice {
     if (!responds) {
       throw new DeviceStalledException(operation, id.volume());
     }
+  }
+
+  /** The kernel does not count the requests that wait for a server, so assume that some do. */
+  Optional<KernelQueue> kernelQueue() {
+    return server == null ? Optional.of(new KernelQueue(true, 0)) : KernelQueue.of(node);
+  }
+
+  void renew() {
+    server.renew();
   }
 
   void closeGate() {

@@ -1,9 +1,11 @@
 package io.ashlar.node.frontend.driver;
 
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.FrontEnd;
+import io.ashlar.node.frontend.internal.queue.KernelQueue;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.mount.MountTable;
 import java.io.IOException;
@@ -186,6 +188,21 @@ public final class DriverFrontEnd implements FrontEnd {
     }
     exposed.remove(volume);
     sweep(volume);
+  }
+
+  @Override
+  public Optional<KernelQueue> kernelQueue(VolumeId volume) throws IOException {
+    DriverDevice served = exposed.get(volume);
+    return served != null ? served.kernelQueue() : live(volume).flatMap(DriverDevice::kernelQueue);
+  }
+
+  @Internal
+  @Override
+  public void renew(VolumeId volume) {
+    DriverDevice device = exposed.get(volume);
+    if (device != null) {
+      device.renew();
+    }
   }
 
   @Override

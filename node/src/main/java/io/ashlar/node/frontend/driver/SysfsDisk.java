@@ -78,8 +78,8 @@ public record SysfsDisk(Path directory) {
    */
   void tune() throws IOException {
     String script =
-        "cd \"$0\"; echo %s >io_timeout; echo none >scheduler; echo %s >max_sectors_kb; echo %s >read_ahead_kb"
-            .formatted(IO_TIMEOUT_MILLIS, REQUEST_BYTES_MAX >> 10, REQUEST_BYTES_MAX >> 10);
+        "cd \"$0\"; echo %s >io_timeout; echo none >scheduler; echo %s >max_sectors_kb"
+            .formatted(IO_TIMEOUT_MILLIS, REQUEST_BYTES_MAX >> 10);
     ChildProcess.require(
         TUNE_TIMEOUT, List.of("sh", "-ec", script, directory.resolve("queue").toString()));
   }

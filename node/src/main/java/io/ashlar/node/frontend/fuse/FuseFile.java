@@ -137,10 +137,9 @@ final class FuseFile {
     return 16;
   }
 
-  private int statistics(ByteBuffer out, int at) {
+  /** With no blocks and no inodes, df hides the mount, and no alert takes it for a full one. */
+  private static int statistics(ByteBuffer out, int at) {
     FuseInit.zero(out, at, 80);
-    out.putLong(at, sizeBytes / BLOCK_BYTES);
-    out.putLong(at + 24, 2);
     out.putInt(at + 40, BLOCK_BYTES);
     out.putInt(at + 44, NAME_BYTES_MAX);
     out.putInt(at + 48, BLOCK_BYTES);

@@ -12,6 +12,8 @@ import io.ashlar.node.frontend.KernelVersion;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.Held;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
+import io.ashlar.node.frontend.internal.queue.KernelQueue;
+import io.ashlar.node.frontend.internal.queue.RequestBudget;
 import io.ashlar.sys.DeviceNodes;
 import io.ashlar.sys.FuseChannel;
 import java.io.IOException;
@@ -75,24 +77,25 @@ public final class FuseFrontend implements FrontEnd {
 
   private static final Logger log = LoggerFactory.getLogger(FuseFrontend.class);
 
-  /** Of the node's direct memory, which also holds what copies and logs have in flight. */
-  private static final long REQUEST_BYTES_MAX = 128L << 20;
-
-  private static final long VOLUME_BYTES_MAX = 32L << 20;
-
   private final FuseOptions options;
   private final DescriptorKeeper keeper;
   private final FuseHandover handover;
   private final DeviceTeardown teardown;
-  private final FuseMemory memory = new FuseMemory(REQUEST_BYTES_MAX, VOLUME_BYTES_MAX);
+  private final FuseMemory memory;
   private final Map<VolumeId, FuseVolume> volumes = new ConcurrentHashMap<>();
   private IntSupplier featureLevel = () -> 1;
 
   public FuseFrontend(FuseOptions options, DescriptorKeeper keeper) {
-    this(options, keeper, new FuseHandover(keeper, true, FuseHandover.DRAIN_TIMEOUT));
+    this(options, keeper, new RequestBudget());
   }
 
-  FuseFrontend(FuseOptions options, DescriptorKeeper keeper, FuseHandover handover) {
+  public FuseFrontend(FuseOptions options, DescriptorKeeper keeper, RequestBudget budget) {
+    this(options, keeper, new FuseHandover(keeper, true, FuseHandover.DRAIN_TIMEOUT), budget);
+  }
+
+  FuseFrontend(
+      FuseOptions options, DescriptorKeeper keeper, FuseHandover handover, RequestBudget budget) {
+    this.memory = new FuseMemory(budget);
     this.options = options;
     this.handover = handover;
     this.keeper = keeper;
@@ -351,6 +354,20 @@ public final class FuseFrontend implements FrontEnd {
     DeviceGrowth.grow(volume.loop().index(), file, newSizeBytes);
     volume.grown(newSizeBytes);
     log.info("device grown volume={} sizeBytes={}", volume.volume(), newSizeBytes);
+  }
+
+  @Override
+  public Optional<KernelQueue> kernelQueue(VolumeId volume) {
+    return KernelQueue.of(options.deviceNode(volume));
+  }
+
+  @Internal
+  @Override
+  public void renew(VolumeId volume) {
+    FuseVolume present = volumes.get(volume);
+    if (present != null) {
+      present.server().renew();
+    }
   }
 
   @Override

@@ -3,21 +3,20 @@ package io.ashlar.node.frontend.fuse;
 import io.ashlar.block.AlignedPool;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
+import io.ashlar.node.frontend.internal.queue.RequestBudget;
 import io.ashlar.sys.DirectMemory;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Request buffers and backpressure for all volumes. The memory in flight is bounded per volume and
- * in total; beyond that, requests stay in the kernel. Each volume has a guaranteed minimum, so that
- * stalled volumes do not stop the others. Lock-free.
+ * The request buffers of all volumes, and each volume's share of the {@link RequestBudget}. Beyond
+ * that share, requests stay in the kernel. Lock-free.
  */
 final class FuseMemory {
   /** A WRITE up to this size is copied; a larger one keeps the frame that it was read into. */
   static final int SMALL_BYTES = 64 << 10;
 
-  private static final int GUARANTEED_BYTES = 1 << 20;
   private static final int FRAME_BYTES = FuseInit.TRANSFER_BYTES_MAX;
 
   /** Each wastes half of its page. */
@@ -33,9 +32,7 @@ final class FuseMemory {
     boolean sawLargeWrite;
   }
 
-  private final long bytesMax;
-  private final long volumeBytesMax;
-  private final AtomicLong heldBytes = new AtomicLong();
+  private final RequestBudget budget;
   private final AtomicLong freeBytes = new AtomicLong();
   private final AtomicLong hugeFrames = new AtomicLong();
   private final Deque<FuseFrame> freeFrames = new ConcurrentLinkedDeque<>();
@@ -43,9 +40,8 @@ final class FuseMemory {
   @SuppressWarnings("ThreadLocalUsage") // a daemon has one instance
   private final ThreadLocal<LoopBuffers> loopBuffers = ThreadLocal.withInitial(LoopBuffers::new);
 
-  FuseMemory(long bytesMax, long volumeBytesMax) {
-    this.bytesMax = bytesMax;
-    this.volumeBytesMax = volumeBytesMax;
+  FuseMemory(RequestBudget budget) {
+    this.budget = budget;
   }
 
   /** One volume's memory in flight. It and its payloads belong to the volume's loop. */
@@ -58,28 +54,21 @@ final class FuseMemory {
       this.resume = resume;
     }
 
-    /**
-     * Whether another request may be read, which can exceed the bound. A volume that is refused has
-     * requests in flight, so its own completions resume it, and loops never wake each other.
-     */
+    /** Whether another request may be read. */
     boolean admit() {
-      paused = !isBelowBound();
+      paused = !budget.admits(bytes);
       return !paused;
-    }
-
-    private boolean isBelowBound() {
-      return bytes < GUARANTEED_BYTES || (bytes < volumeBytesMax && heldBytes.get() < bytesMax);
     }
 
     void take(int more) {
       bytes += more;
-      heldBytes.addAndGet(more);
+      budget.take(more);
     }
 
     void give(int less) {
       bytes -= less;
-      heldBytes.addAndGet(-less);
-      if (paused && isBelowBound()) {
+      budget.giveBack(less);
+      if (paused && budget.admits(bytes)) {
         paused = false;
         resume.run();
       }
@@ -145,7 +134,7 @@ final class FuseMemory {
   }
 
   private void recycle(FuseFrame frame) {
-    if (freeBytes.get() < bytesMax) {
+    if (freeBytes.get() < budget.nodeBytes()) {
       freeBytes.addAndGet(FRAME_BYTES);
       if (frame.huge) {
         freeFrames.addFirst(frame);

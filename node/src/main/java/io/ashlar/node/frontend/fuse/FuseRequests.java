@@ -45,6 +45,10 @@ final class FuseRequests {
     }
   }
 
+  boolean isIdle() {
+    return inFlight == 0;
+  }
+
   /** Runs the action once every request so far has its reply, at least in the queue. */
   void whenIdle(Runnable action) {
     onIdle = action;

@@ -120,6 +120,27 @@ final class FuseServer {
     return drained;
   }
 
+  /** Asks the kernel for the requests that have no reply, and reads its queue. Any thread. */
+  void renew() {
+    loop.execute(
+        () -> {
+          // A request in flight would arrive twice.
+          if (connected && !draining && requests.isIdle()) {
+            replies.flush();
+            resendIfSupported();
+            serve();
+          }
+        });
+  }
+
+  private void resendIfSupported() {
+    try {
+      new FuseAnswers().resend(channel);
+    } catch (IOException unsupported) {
+      log.warn("event=fuse_resend_failed volume={} reason=\"{}\"", name, unsupported.getMessage());
+    }
+  }
+
   /** Ends the session and closes the channels, once the file system is unmounted. Any thread. */
   void end() {
     connected = false;

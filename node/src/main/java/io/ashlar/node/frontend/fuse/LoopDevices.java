@@ -173,9 +173,8 @@ final class LoopDevices {
       throw new IOException(loop.node() + " does not do direct I/O on " + loop.backingFile());
     }
     try {
-      for (String setting : List.of("queue/max_sectors_kb", "queue/read_ahead_kb")) {
-        Files.writeString(sys(loop.index()).resolve(setting), Integer.toString(QUEUE_KIB_MAX));
-      }
+      Files.writeString(
+          sys(loop.index()).resolve("queue/max_sectors_kb"), Integer.toString(QUEUE_KIB_MAX));
     } catch (IOException readOnly) { // as in kind; FUSE splits the larger requests
       RARE.warn("queue", "event=queue_not_tuned reason=\"{}\"", readOnly.getMessage());
     }

@@ -3,17 +3,14 @@ package io.ashlar.node.frontend.nbd;
 import io.ashlar.block.BlockDevice;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.net.DataLoop;
-import io.ashlar.node.frontend.MemoryBudget;
 import io.ashlar.node.frontend.driver.SysfsDisk;
+import io.ashlar.node.frontend.internal.queue.RequestBudget;
 import io.ashlar.sys.FileDescriptorIo;
 import io.ashlar.sys.SocketPair;
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.io.IOException;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves the kernel's NBD driver over socket pairs, with no client limit and no timeouts. */
@@ -40,16 +37,12 @@ final class KernelSockets {
 
   private final DataLoop loop;
   private final PayloadPool pool;
-  private final MemoryBudget budget;
-  private final Set<NbdConnection> connections = new HashSet<>();
+  private final RequestBudget budget;
 
-  KernelSockets(DataLoop loop, PayloadPool pool, long bytesMax) {
+  KernelSockets(DataLoop loop, PayloadPool pool, RequestBudget budget) {
     this.loop = loop;
     this.pool = pool;
-    this.budget =
-        new MemoryBudget(
-            bytesMax,
-            () -> loop.execute(() -> List.copyOf(connections).forEach(NbdConnection::pump)));
+    this.budget = budget;
   }
 
   /** Blocks. If the kernel does not keep its end, the link ends at once. */
@@ -66,10 +59,9 @@ final class KernelSockets {
 
   private Link serve(int descriptor, BlockDevice target) {
     Channel channel = new EpollDomainSocketChannel(descriptor);
-    channel.config().setAllocator(DataLoop.ALLOCATOR).setWriteBufferWaterMark(NbdServer.WATER_MARK);
+    channel.config().setAllocator(DataLoop.ALLOCATOR);
     NbdConnection connection =
         new NbdConnection(channel, pool, budget, new Exports.Export(target, false));
-    connections.add(connection);
     channel
         .pipeline()
         .addLast(new FlushConsolidationHandler(NbdServer.FLUSH_AFTER_REPLIES, true), connection);
@@ -83,7 +75,6 @@ final class KernelSockets {
                     loop.execute(
                         () -> {
                           connection.lost();
-                          connections.remove(connection);
                           ended.complete(null);
                         }));
     var _ = loop.group().register(channel);

@@ -3,7 +3,7 @@ package io.ashlar.node.frontend.nbd;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.guard.RareLog;
 import io.ashlar.net.IncomingPayload;
-import io.ashlar.node.frontend.MemoryBudget;
+import io.ashlar.node.frontend.internal.queue.Backpressure;
 import io.ashlar.node.frontend.nbd.Exports.Export;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One connection: feeds what the socket brings to the current {@link Phase}, no faster than that
- * one takes it and than the client reads the answers. Loop thread only.
+ * one takes it. Loop thread only.
  */
 final class NbdConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(NbdConnection.class);
@@ -34,6 +34,9 @@ final class NbdConnection extends ChannelInboundHandlerAdapter {
   interface Phase {
     /** Whether more bytes may be given now; if not, {@link #pump} is called once they may. */
     boolean ready();
+
+    /** Starts what has waited for memory. */
+    default void resume() {}
 
     /** Consumes at least one byte, or ends the phase or the connection. */
     void take(ByteBuf in);
@@ -53,7 +56,7 @@ final class NbdConnection extends ChannelInboundHandlerAdapter {
   /** As it was when the connection came; one that is closed cannot be asked. */
   private final SocketAddress peer;
 
-  private final MemoryBudget budget;
+  private final Backpressure budget;
   private final PayloadPool pool;
   private final BooleanSupplier introduced;
   private final Deque<ByteBuf> held = new ArrayDeque<>();
@@ -72,7 +75,7 @@ final class NbdConnection extends ChannelInboundHandlerAdapter {
   NbdConnection(
       Channel channel,
       PayloadPool pool,
-      MemoryBudget budget,
+      Backpressure budget,
       Exports exports,
       BooleanSupplier introduced) {
     this(channel, pool, budget, introduced);
@@ -80,13 +83,13 @@ final class NbdConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** A connection of the kernel's driver, which starts after the handshake. */
-  NbdConnection(Channel channel, PayloadPool pool, MemoryBudget budget, Export export) {
+  NbdConnection(Channel channel, PayloadPool pool, Backpressure budget, Export export) {
     this(channel, pool, budget, () -> true);
     transmit(export, false, false);
   }
 
   private NbdConnection(
-      Channel channel, PayloadPool pool, MemoryBudget budget, BooleanSupplier introduced) {
+      Channel channel, PayloadPool pool, Backpressure budget, BooleanSupplier introduced) {
     this.introduced = introduced;
     this.channel = channel;
     this.peer = channel.remoteAddress();
@@ -135,7 +138,7 @@ final class NbdConnection extends ChannelInboundHandlerAdapter {
     }
     if (!channel.isWritable()) {
       refuse("it does not read its answers");
-    } else if (phase.owed() && mayTake()) {
+    } else if (phase.owed() && phase.ready()) {
       refuse("half a request, and nothing more for 15 s");
     }
   }
@@ -146,22 +149,20 @@ final class NbdConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     pumping = true;
-    while (!closed && !held.isEmpty() && mayTake()) {
+    phase.resume();
+    while (!closed && !held.isEmpty() && phase.ready()) {
       ByteBuf head = held.peek();
       if (head.isReadable()) {
         phase.take(head);
+        phase.resume();
       } else {
         held.remove().release();
       }
     }
     pumping = false;
     if (!closed) {
-      channel.config().setAutoRead(held.isEmpty() && mayTake());
+      channel.config().setAutoRead(held.isEmpty() && phase.ready());
     }
-  }
-
-  private boolean mayTake() {
-    return channel.isWritable() && phase.ready();
   }
 
   void drain() {

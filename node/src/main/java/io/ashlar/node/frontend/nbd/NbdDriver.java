@@ -10,6 +10,7 @@ import io.ashlar.node.frontend.driver.BlockDriver;
 import io.ashlar.node.frontend.driver.DeviceId;
 import io.ashlar.node.frontend.driver.KernelModules;
 import io.ashlar.node.frontend.driver.SysfsDisk;
+import io.ashlar.node.frontend.internal.queue.RequestBudget;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.sys.Errno;
@@ -56,19 +57,19 @@ public final class NbdDriver implements BlockDriver {
   private boolean stopped;
 
   public NbdDriver(PerLoop<PooledLoop> loops) {
-    this(loops, Path.of("/run/ashlar/nbd"));
+    this(loops, Path.of("/run/ashlar/nbd"), new RequestBudget());
   }
 
-  private NbdDriver(PerLoop<PooledLoop> loops, Path recordDir) {
+  private NbdDriver(PerLoop<PooledLoop> loops, Path recordDir, RequestBudget budget) {
     this.identities = new NbdIdentities(SYS_BLOCK, BOOT_ID, recordDir);
-    long bytesMax = NbdServer.BYTES_MAX / loops.all().size();
-    this.sockets = loops.map(it -> new KernelSockets(it.loop(), it.pool(), bytesMax));
+    this.sockets = loops.map(it -> new KernelSockets(it.loop(), it.pool(), budget));
   }
 
   /** Where the kernel cannot identify devices, records in {@code recordDir} do. */
   @Internal
-  public static NbdDriver recordingIn(Path recordDir, PerLoop<PooledLoop> loops) {
-    return new NbdDriver(loops, recordDir);
+  public static NbdDriver recordingIn(
+      Path recordDir, PerLoop<PooledLoop> loops, RequestBudget budget) {
+    return new NbdDriver(loops, recordDir, budget);
   }
 
   /** Loads the module if necessary. */
@@ -199,7 +200,7 @@ public final class NbdDriver implements BlockDriver {
     private final DeviceId id;
     private final int index;
     private final BlockDevice target;
-    private KernelSockets.Link link;
+    private volatile KernelSockets.Link link;
     private volatile boolean connected = true;
 
     ReconnectingServer(DeviceId id, int index, BlockDevice target) {
@@ -259,6 +260,12 @@ public final class NbdDriver implements BlockDriver {
     @Override
     public boolean isConnected() {
       return connected;
+    }
+
+    /** The driver resends the requests of a closed socket on the next one. */
+    @Override
+    public void renew() {
+      var _ = link.channel().close();
     }
 
     /** With the usual timer of 2 s, a request that is merely slow would time out in the resize. */

@@ -36,7 +36,7 @@ public final class NbdServer {
   private static final int NEWCOMERS_CROWD = 64;
 
   /** Payloads of requests under way, of all connections together; with the reserve 128 MiB. */
-  static final long BYTES_MAX = 96L << 20;
+  private static final long BYTES_MAX = 96L << 20;
 
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -46,7 +46,7 @@ public final class NbdServer {
    */
   static final int FLUSH_AFTER_REPLIES = 8;
 
-  static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(4 << 20, 8 << 20);
+  private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(4 << 20, 8 << 20);
   private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final DataLoop loop;
@@ -55,7 +55,7 @@ public final class NbdServer {
   private final Map<Channel, NbdConnection> connections = new HashMap<>();
   private final NewcomerWatch newcomers;
   private final Set<Channel> clients = new HashSet<>();
-  private final MemoryBudget budget;
+  private final ClientBudget budget;
   private final Set<Channel> listeners = new HashSet<>();
   private boolean stopping;
 
@@ -63,7 +63,7 @@ public final class NbdServer {
     this.loop = loop;
     this.pool = pool;
     this.exports = exports;
-    this.budget = new MemoryBudget(BYTES_MAX, () -> loop.execute(this::pump));
+    this.budget = new ClientBudget(new MemoryBudget(BYTES_MAX, () -> loop.execute(this::pump)));
     this.newcomers =
         new NewcomerWatch(
             loop, NEWCOMERS_CROWD, (channel, reason) -> connections.get(channel).refuse(reason));

@@ -22,6 +22,7 @@ final class Negotiation implements NbdConnection.Phase {
   }
 
   private final NbdConnection connection;
+  private final Channel channel;
   private final Exports exports;
   private final OptionReplies replies;
   private final ByteBuf part = Unpooled.buffer(Nbd.OPTION_HEADER_BYTES, OPTION_BYTES_MAX);
@@ -37,6 +38,7 @@ final class Negotiation implements NbdConnection.Phase {
 
   Negotiation(NbdConnection connection, Channel channel, Exports exports) {
     this.connection = connection;
+    this.channel = channel;
     this.exports = exports;
     this.replies = new OptionReplies(channel);
   }
@@ -50,7 +52,7 @@ final class Negotiation implements NbdConnection.Phase {
 
   @Override
   public boolean ready() {
-    return true;
+    return channel.isWritable();
   }
 
   @Override

@@ -6,8 +6,7 @@ import io.ashlar.block.BlockRequest.Kind;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
-import io.ashlar.node.frontend.MemoryBudget;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * One write request, handed to the device in pieces as they arrive and answered when all are done;
@@ -17,24 +16,20 @@ final class PieceWrite {
   private final BlockDevice device;
   private final long session;
   private final NbdRequest request;
-  private final MemoryBudget budget;
-  private final Consumer<Status> done;
+  private final ObjLongConsumer<Status> done;
   private long submittedBytes;
   private long heldBytes;
   private int underWay;
   private boolean abandoned;
   private Status outcome = Status.OK;
 
-  PieceWrite(
-      BlockDevice device,
-      long session,
-      NbdRequest request,
-      MemoryBudget budget,
-      Consumer<Status> done) {
+  /**
+   * @param done gets the outcome, and the bytes that were leased
+   */
+  PieceWrite(BlockDevice device, long session, NbdRequest request, ObjLongConsumer<Status> done) {
     this.device = device;
     this.session = session;
     this.request = request;
-    this.budget = budget;
     this.done = done;
   }
 
@@ -49,7 +44,6 @@ final class PieceWrite {
    */
   Payload lease(PayloadPool pool, int lengthBytes) {
     heldBytes += lengthBytes;
-    budget.take(lengthBytes);
     return pool.lease(lengthBytes);
   }
 
@@ -83,8 +77,7 @@ final class PieceWrite {
 
   private void answerIfDone() {
     if (underWay == 0 && (abandoned || left() == 0)) {
-      budget.giveBack(heldBytes);
-      done.accept(abandoned ? Status.SHUT_DOWN : outcome);
+      done.accept(abandoned ? Status.SHUT_DOWN : outcome, heldBytes);
     }
   }
 }

@@ -8,25 +8,27 @@ import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.net.IncomingPayload;
-import io.ashlar.node.frontend.MemoryBudget;
+import io.ashlar.node.frontend.internal.queue.Backpressure;
 import io.ashlar.node.frontend.nbd.Exports.Export;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 
 /**
- * Requests of one connection, which is one session of the device. A request counts as in flight
- * until its answer has left; with too many of them, or of their bytes, no more are taken. A length
- * is checked before any buffer is taken for it, and a large write is handed on piece by piece as it
- * arrives: what is only announced costs nothing. Loop thread only.
+ * The requests of one connection, which is one session of the device. Loop thread only.
+ *
+ * <p>Reading the socket never waits for a reply to leave, because the kernel's driver can refuse to
+ * receive until it has finished sending (docs/internals/front-ends.md#nbd). So a read that lacks
+ * memory waits in a queue, and a write waits only for requests that the device has not completed. A
+ * large write is passed on in pieces as it arrives, so announcing one costs no memory.
  */
 final class Transmission implements NbdConnection.Phase {
+  /** Requests whose reply has not left. The kernel has no more tags, so this never blocks it. */
   private static final int REQUESTS_MAX = 128;
-
-  /** One request more is taken below it, so twice this at most is held for a connection. */
-  private static final long BYTES_MAX = Nbd.PAYLOAD_BYTES_MAX;
 
   /** Longest range asked of the device at once for a block status, which may answer less. */
   private static final long STATUS_BYTES_MAX = 1L << 30;
@@ -42,17 +44,26 @@ final class Transmission implements NbdConnection.Phase {
   private final Replies replies;
   private final PayloadPool pool;
   private final IncomingPayload incoming;
-  private final MemoryBudget budget;
+  private final Backpressure budget;
   private final BlockDevice device;
   private final boolean readOnly;
   private final boolean allocation;
   private final long session;
   private final ByteBuf header = Unpooled.buffer(Nbd.REQUEST_BYTES, Nbd.REQUEST_BYTES);
 
+  private final Deque<NbdRequest> waitingReads = new ArrayDeque<>();
+
+  /** A write whose payload stays in the socket until there is memory for it, or null. */
+  private NbdRequest waitingWrite;
+
   private PieceWrite writing;
   private long skipping;
   private int requests;
-  private long bytes;
+
+  /** The payloads of the requests that the device has not completed. */
+  private long deviceBytes;
+
+  private long unsentBytes;
   private boolean draining;
   private boolean lost;
 
@@ -61,7 +72,7 @@ final class Transmission implements NbdConnection.Phase {
       Replies replies,
       PayloadPool pool,
       IncomingPayload incoming,
-      MemoryBudget budget,
+      Backpressure budget,
       Export export,
       boolean allocation) {
     this.connection = connection;
@@ -77,8 +88,19 @@ final class Transmission implements NbdConnection.Phase {
 
   @Override
   public boolean ready() {
-    boolean room = budget.hasRoom() || (bytes == 0 && budget.hasReserve());
-    return incoming.begun() || (requests < REQUESTS_MAX && bytes < BYTES_MAX && room);
+    return incoming.begun() || (waitingWrite == null && requests < REQUESTS_MAX);
+  }
+
+  @Override
+  public void resume() {
+    while (!waitingReads.isEmpty() && budget.admits(deviceBytes + unsentBytes)) {
+      read(waitingReads.remove());
+    }
+    if (waitingWrite != null && budget.admits(deviceBytes)) {
+      NbdRequest request = waitingWrite;
+      waitingWrite = null;
+      write(request);
+    }
   }
 
   @Override
@@ -105,8 +127,14 @@ final class Transmission implements NbdConnection.Phase {
   private void nextPiece() {
     int length = (int) Math.min(PIECE_BYTES, writing.left());
     if (length > 0) {
+      hold(length);
       incoming.begin(writing.lease(pool, length));
     }
+  }
+
+  private void hold(long bytes) {
+    deviceBytes += bytes;
+    budget.take(bytes);
   }
 
   private void start(NbdRequest request) {
@@ -118,13 +146,13 @@ final class Transmission implements NbdConnection.Phase {
       drain();
       return;
     }
-    begin(request);
+    requests++;
     int refusal = refusal(request);
     if (refusal != Nbd.OK) {
       skipping = request.payloadBytes();
-      refuse(request, refusal, "refused");
+      finish(replies.error(request.cookie(), refusal, "refused"), 0);
     } else if (request.lengthBytes() == 0 && request.type() != Nbd.CMD_FLUSH) {
-      finish(request, replies.done(request.cookie()));
+      finish(replies.done(request.cookie()), 0);
     } else {
       serve(request);
     }
@@ -159,19 +187,33 @@ final class Transmission implements NbdConnection.Phase {
 
   private void serve(NbdRequest request) {
     switch (request.type()) {
-      case Nbd.CMD_READ -> submit(request, Kind.READ, null);
-      case Nbd.CMD_WRITE -> {
-        writing =
-            new PieceWrite(
-                device, session, request, budget, status -> completed(request, status, null));
-        nextPiece();
-      }
-      case Nbd.CMD_FLUSH -> submit(request, Kind.FLUSH, null);
-      case Nbd.CMD_TRIM -> submit(request, Kind.TRIM, null);
+      case Nbd.CMD_READ -> waitingReads.add(request);
+      case Nbd.CMD_WRITE -> waitingWrite = request;
+      case Nbd.CMD_FLUSH -> submit(request, Kind.FLUSH);
+      case Nbd.CMD_TRIM -> submit(request, Kind.TRIM);
       case Nbd.CMD_WRITE_ZEROES -> zero(request);
       case Nbd.CMD_BLOCK_STATUS -> status(request);
       default -> throw new IllegalStateException("request " + request + " was not refused");
     }
+  }
+
+  private void read(NbdRequest request) {
+    hold(request.lengthBytes());
+    submit(request, Kind.READ);
+  }
+
+  private void write(NbdRequest request) {
+    writing =
+        new PieceWrite(
+            device,
+            session,
+            request,
+            (status, leasedBytes) -> {
+              deviceBytes -= leasedBytes;
+              budget.giveBack(leasedBytes);
+              completed(request, status, null);
+            });
+    nextPiece();
   }
 
   private void zero(NbdRequest request) {
@@ -179,12 +221,12 @@ final class Transmission implements NbdConnection.Phase {
       new ZeroWriter(device, session, pool, status -> completed(request, status, null))
           .write(request.offset(), request.lengthBytes(), request.has(Nbd.FLAG_FUA));
     } else {
-      submit(request, Kind.ZERO, null);
+      submit(request, Kind.ZERO);
     }
   }
 
-  /** Takes over the payload. A flush says nothing of a range, whatever the client put there. */
-  private void submit(NbdRequest request, Kind kind, Payload data) {
+  /** A flush says nothing of a range, whatever the client put there. */
+  private void submit(NbdRequest request, Kind kind) {
     boolean ranged = kind != Kind.FLUSH;
     device.submit(
         session,
@@ -193,7 +235,7 @@ final class Transmission implements NbdConnection.Phase {
             ranged ? request.offset() : 0,
             ranged ? request.lengthBytes() : 0,
             request.has(Nbd.FLAG_FUA),
-            data,
+            null,
             (status, result) -> completed(request, status, result)));
   }
 
@@ -209,18 +251,24 @@ final class Transmission implements NbdConnection.Phase {
           } else {
             int count = request.has(Nbd.FLAG_REQ_ONE) ? 1 : STATUS_RUNS_MAX;
             List<Run> told = new ArrayList<>(runs.subList(0, Math.min(count, runs.size())));
-            finish(request, replies.status(request.cookie(), told));
+            finish(replies.status(request.cookie(), told), 0);
           }
         });
   }
 
   private void completed(NbdRequest request, Status status, Payload data) {
+    long readBytes = request.type() == Nbd.CMD_READ ? request.lengthBytes() : 0;
+    deviceBytes -= readBytes;
+    unsentBytes += readBytes;
     if (status != Status.OK) {
-      refuse(request, errorOf(status), status.toString());
+      finish(replies.error(request.cookie(), errorOf(status), status.toString()), readBytes);
     } else if (data != null) {
-      finish(request, replies.data(request.cookie(), request.offset(), data));
+      finish(replies.data(request.cookie(), request.offset(), data), readBytes);
     } else {
-      finish(request, replies.done(request.cookie()));
+      finish(replies.done(request.cookie()), readBytes);
+    }
+    if (waitingWrite != null) {
+      connection.pump(); // the reply may not leave before that write is read
     }
   }
 
@@ -234,39 +282,18 @@ final class Transmission implements NbdConnection.Phase {
     };
   }
 
-  private void refuse(NbdRequest request, int error, String message) {
-    finish(request, replies.error(request.cookie(), error, message));
-  }
-
-  private void begin(NbdRequest request) {
-    requests++;
-    bytes += heldBytes(request);
-    budget.take(readBytes(request));
-  }
-
-  private void finish(NbdRequest request, ChannelFuture sent) {
+  private void finish(ChannelFuture sent, long readBytes) {
     sent.addListener(
         ignored -> {
           requests--;
-          bytes -= heldBytes(request);
-          budget.giveBack(readBytes(request));
+          unsentBytes -= readBytes;
+          budget.giveBack(readBytes);
           if (draining && requests == 0) {
             connection.closeAfterReplies();
           } else {
             connection.pump();
           }
         });
-  }
-
-  /** What a request may keep in memory: its payload, one way or the other. */
-  private static long heldBytes(NbdRequest request) {
-    boolean carries = request.type() == Nbd.CMD_READ || request.type() == Nbd.CMD_WRITE;
-    return carries ? Math.min(request.lengthBytes(), Nbd.PAYLOAD_BYTES_MAX) : 0;
-  }
-
-  /** What of it the common budget knows; a write counts there piece by piece. */
-  private static long readBytes(NbdRequest request) {
-    return request.type() == Nbd.CMD_READ ? heldBytes(request) : 0;
   }
 
   @Override
@@ -287,6 +314,8 @@ final class Transmission implements NbdConnection.Phase {
   public void lost() {
     if (!lost) {
       lost = true;
+      waitingReads.clear();
+      waitingWrite = null;
       if (incoming.begun()) {
         incoming.discard();
         writing.abandon();

@@ -4,12 +4,12 @@ import io.ashlar.block.BlockDevice;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.KernelSupport;
 import io.ashlar.node.frontend.KernelVersion;
-import io.ashlar.node.frontend.MemoryBudget;
 import io.ashlar.node.frontend.driver.BlockDriver;
 import io.ashlar.node.frontend.driver.DeviceId;
 import io.ashlar.node.frontend.driver.KernelModules;
 import io.ashlar.node.frontend.driver.SysfsDisk;
 import io.ashlar.node.frontend.internal.UdevRules;
+import io.ashlar.node.frontend.internal.queue.RequestBudget;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.sys.DeviceNodes;
@@ -32,7 +32,6 @@ import java.util.function.Consumer;
 public final class UblkDriver implements BlockDriver {
   private static final Path CHARACTER_DEVICES = Path.of("/sys/class/ublk-char");
   private static final int DEPTH = 128;
-  private static final long REQUEST_BYTES_MAX = 96L << 20;
   private static final Duration QUIESCE_TIMEOUT = Duration.ofSeconds(40);
   private static final Duration QUIESCE_POLL = Duration.ofMillis(20);
   private static final String NO_RESIZE =
@@ -44,18 +43,19 @@ public final class UblkDriver implements BlockDriver {
   private final PerLoop<PooledLoop> loops;
   private final Consumer<KernelSupport> refused;
 
-  /**
-   * Needs no wake-up: a queue that waits has a request in flight, and retries when it completes.
-   */
-  private final PerLoop<MemoryBudget> budgets;
+  private final RequestBudget budget;
 
   /**
    * @param refused called if the kernel turns out not to start our devices
    */
   public UblkDriver(PerLoop<PooledLoop> loops, Consumer<KernelSupport> refused) {
+    this(loops, refused, new RequestBudget());
+  }
+
+  public UblkDriver(
+      PerLoop<PooledLoop> loops, Consumer<KernelSupport> refused, RequestBudget budget) {
     this.loops = loops;
-    this.budgets =
-        loops.map(_ -> new MemoryBudget(REQUEST_BYTES_MAX / loops.all().size(), () -> {}));
+    this.budget = budget;
     this.refused = refused;
   }
 
@@ -174,7 +174,6 @@ public final class UblkDriver implements BlockDriver {
     Path node = DeviceNodes.characterDevice(CHARACTER_DEVICES.resolve("ublkc" + index));
     CompletableFuture<UblkQueue> opened = new CompletableFuture<>();
     PooledLoop home = loops.assign(id.volume());
-    MemoryBudget budget = budgets.assign(id.volume());
     home.loop()
         .execute(
             () -> {
@@ -219,6 +218,12 @@ public final class UblkDriver implements BlockDriver {
     @Override
     public boolean isConnected() {
       return queue.isOpen();
+    }
+
+    /** Linux 6.12 starts a recovery only after the serving thread has exited. */
+    @Override
+    public void renew() {
+      loops.assign(id.volume()).loop().execute(queue::poll);
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.net.Bugs;
 import io.ashlar.net.DataLoop;
-import io.ashlar.node.frontend.MemoryBudget;
+import io.ashlar.node.frontend.internal.queue.RequestBudget;
 import io.ashlar.sys.Capabilities;
 import io.ashlar.sys.CommandRing;
 import io.ashlar.sys.Errno;
@@ -34,7 +34,6 @@ final class UblkQueue {
   private static final Logger LOG = LoggerFactory.getLogger(UblkQueue.class);
   private static final int FETCH = 0xc0107520;
   private static final int COMMIT_AND_FETCH = 0xc0107521;
-  private static final long VOLUME_BYTES_MAX = 32L << 20;
 
   /** Lets the application continue while the loop completes the rest of a large batch. */
   private static final int COMMIT_BATCH = 8;
@@ -45,7 +44,7 @@ final class UblkQueue {
   private final BlockDevice target;
   private final DataLoop loop;
   private final PayloadPool pool;
-  private final MemoryBudget budget;
+  private final RequestBudget budget;
   private final Deque<Runnable> cleanup = new ArrayDeque<>();
   private final Deque<UblkRequest> waiting = new ArrayDeque<>();
   private final int fd;
@@ -63,7 +62,7 @@ final class UblkQueue {
       BlockDevice target,
       DataLoop loop,
       PayloadPool pool,
-      MemoryBudget budget)
+      RequestBudget budget)
       throws IOException {
     this.node = node;
     this.target = target;
@@ -117,6 +116,12 @@ final class UblkQueue {
     return open;
   }
 
+  /** Submits and receives without waiting for an event. */
+  void poll() {
+    finishBatch();
+    receive();
+  }
+
   private void receive() {
     boolean more = true;
     while (open && more) {
@@ -138,10 +143,9 @@ final class UblkQueue {
         .ifPresentOrElse(waiting::add, () -> commit(tag, -Errno.EINVAL));
   }
 
-  /** Starts waiting requests. One is always admitted, so stalled volumes cannot block this one. */
+  /** Starts waiting requests. */
   private void admit() {
-    while (!waiting.isEmpty()
-        && (heldBytes == 0 || (heldBytes < VOLUME_BYTES_MAX && budget.hasRoom()))) {
+    while (!waiting.isEmpty() && budget.admits(heldBytes)) {
       start(waiting.remove());
     }
   }

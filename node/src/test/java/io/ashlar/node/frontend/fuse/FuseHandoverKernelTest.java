@@ -6,6 +6,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.fuse.FuseFrontend.Exposure;
 import io.ashlar.node.frontend.fuse.holder.Holder;
 import io.ashlar.node.frontend.fuse.holder.HolderClient;
+import io.ashlar.node.frontend.internal.queue.RequestBudget;
 import io.ashlar.node.mount.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,7 +56,8 @@ final class FuseHandoverKernelTest {
   }
 
   private FuseFrontend process(Duration drainTimeout) {
-    return new FuseFrontend(options(), client, new FuseHandover(client, false, drainTimeout));
+    return new FuseFrontend(
+        options(), client, new FuseHandover(client, false, drainTimeout), new RequestBudget());
   }
 
   private MemoryDevice memory(VolumeId volume, long delayMicros) throws IOException {

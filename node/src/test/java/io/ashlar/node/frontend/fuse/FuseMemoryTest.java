@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.Payload;
 import io.ashlar.node.frontend.fuse.FuseMemory.Share;
+import io.ashlar.node.frontend.internal.queue.RequestBudget;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class FuseMemoryTest {
   private static final int MIB = 1 << 20;
 
-  private final FuseMemory memory = new FuseMemory(4 * MIB, 3 * MIB);
+  private final FuseMemory memory = new FuseMemory(new RequestBudget(6 * MIB, 3 * MIB));
   private final AtomicInteger resumed = new AtomicInteger();
   private final Share share = memory.share(resumed::incrementAndGet);
 
@@ -56,9 +57,9 @@ final class FuseMemoryTest {
 
   @Test
   void noMoreIsKeptThanMayBeHeld() {
-    List<Payload> held = Stream.generate(() -> write(MIB, 0)).limit(6).toList();
+    List<Payload> held = Stream.generate(() -> write(MIB, 0)).limit(8).toList();
     held.forEach(Payload::release);
-    assertThat(memory.freeBytes()).isEqualTo(4L * MIB);
+    assertThat(memory.freeBytes()).isEqualTo(6L * MIB);
   }
 
   @Test

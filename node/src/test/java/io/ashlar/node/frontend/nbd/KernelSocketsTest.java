@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.AlignedPool;
 import io.ashlar.net.DataLoop;
+import io.ashlar.node.frontend.internal.queue.RequestBudget;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ final class KernelSocketsTest {
     try (DataLoop loop = new DataLoop("test")) {
       AlignedPool pool = new AlignedPool(0);
       MemoryDevice device = new MemoryDevice(loop, pool, 4096);
-      new KernelSockets(loop, pool, NbdServer.BYTES_MAX)
+      new KernelSockets(loop, pool, new RequestBudget())
           .open(device, descriptor -> {})
           .ended()
           .get(30, TimeUnit.SECONDS);

@@ -10,7 +10,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -308,5 +310,28 @@ final class TransmissionTest {
     assertThat(sent).isLessThan(28 * 100_000);
     assertThat(nbd.onLoop(nbd.pool::outstanding)).isLessThanOrEqualTo(64L);
     assertThat(client.reply(1 << 20).cookie()).isZero();
+  }
+
+  /** As the kernel's driver, whose receiver can wait for its sender. */
+  @Test
+  void aClientThatReadsNoReplyUntilItHasSentEverythingIsServed() throws Exception {
+    client = nbd.simple("disk");
+    byte[] data = pattern(1 << 20);
+    for (int cookie = 0; cookie < 64; cookie++) {
+      client.request(Nbd.CMD_READ, 0, cookie, 0, data.length);
+    }
+    for (int cookie = 64; cookie < 128; cookie++) {
+      client.write(0, cookie, data.length, data);
+    }
+    assertThat(nbd.eventually(() -> nbd.disk.unanswered == 0)).isTrue();
+    assertThat(nbd.onLoop(nbd.pool::outstanding)).as("unsent replies").isLessThanOrEqualTo(34L);
+
+    Set<Long> answered = new HashSet<>();
+    for (int reply = 0; reply < 128; reply++) {
+      long cookie = client.reply(0).cookie();
+      client.in.skipNBytes(cookie < 64 ? data.length : 0);
+      answered.add(cookie);
+    }
+    assertThat(answered).hasSize(128);
   }
 }
