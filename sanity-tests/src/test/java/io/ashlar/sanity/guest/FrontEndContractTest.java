@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
     tools = "tests guest",
     covers = FRONT_ENDS,
     paths = "^sanity-tests/guest/",
-    properties = {"guest.kernel=6.12", "guest.frontEnd=fuse"})
+    properties = {"guest.kernel=user-mode", "guest.frontEnd=fuse"})
 @Check(
     name = "78-guest-variants",
     tier = Tier.GUEST,
@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Test;
     tools = "tests guest",
     covers = FRONT_ENDS,
     paths = "^sanity-tests/guest/",
-    properties = "guest.kernel=6.1")
+    properties = "guest.kernel=user-mode")
 @Check(
     name = "78-old-fuse-guest",
     tier = Tier.GUEST,
@@ -76,6 +76,9 @@ import org.junit.jupiter.api.Test;
     paths = "^sanity-tests/guest/",
     properties = {"guest.kernel=5.10", "guest.selinux=true", "guest.kills=2"})
 @Check(
+    name = "78-old-nbd-guest",
+    properties = {"guest.kernel=6.1", "guest.kills=2"})
+@Check(
     name = "78-ublk-guest",
     tier = Tier.GUEST,
     tools = "tests guest",
@@ -92,7 +95,9 @@ final class FrontEndContractTest {
   private static final boolean BEFORE_6_9 = List.of("5.10", "6.1").contains(KERNEL);
   private static final boolean UBLK_RESIZES = !List.of("5.10", "6.1", "6.12").contains(KERNEL);
   private static final String FRONT_END =
-      OVERRIDE != null ? OVERRIDE : UBLK_RESIZES ? "ublk" : "nbd";
+      OVERRIDE != null
+          ? OVERRIDE
+          : UBLK_RESIZES && !KERNEL.equals(GuestImage.USER_MODE) ? "ublk" : "nbd";
   private static final boolean SURVIVES_KILLS = !(FRONT_END.equals("fuse") && BEFORE_6_9);
   private static final String FLAGS = OVERRIDE == null ? "" : "--front-end=" + OVERRIDE;
   private static final Map<String, String> DISK_NAMES =
@@ -209,6 +214,43 @@ final class FrontEndContractTest {
           cmp -i 5120:0 -n 4096 $1 /dev/zero
           """);
       other.run(VERIFY);
+    }
+  }
+
+  /** Requests wait for longer than the kernel's timer, first for the limit and then in a pause. */
+  @Test
+  void deepQueuesSurviveLimitsAndPauses() throws Exception {
+    Map<String, String> limited = Map.of("ashlar.io/bandwidth-limit", "10Mi");
+    try (GuestVolume volume = new GuestVolume(cluster, guest, NODE, BLOCK, 64 * MIB, limited)) {
+      DeepQueues load = new DeepQueues(guest, volume);
+      load.awaitRequests(128);
+      volume.set("bandwidth-limit", "0");
+      for (int pause = 0; pause < 3; pause++) {
+        guest.run(VerifiedLoad.untilInFlight(volume.sysfs()));
+        guest.run("kill -STOP $1; sleep 3; kill -CONT $1", node.daemonPid());
+        load.awaitRequests(96);
+      }
+      load.finish();
+    }
+    assertThat(node.metrics()).contains("\nashlar_node_device_renewals_total 0");
+  }
+
+  @Test
+  void readAheadBoundsWhatAPageFaultReads() throws Exception {
+    Map<String, String> small = Map.of("ashlar.io/read-ahead", "128Ki");
+    try (GuestVolume volume = new GuestVolume(cluster, guest, NODE, BLOCK, 256 * MIB, small)) {
+      String sectors =
+          guest.run(
+              """
+              read -r _ _ before _ <$2/stat
+              fio --name=touch --filename=$1 --thread --ioengine=mmap --fadvise_hint=0 --bs=4k \
+              --rw=read:8m --number_ios=20 --disk_util=0 >/dev/null
+              read -r _ _ after _ <$2/stat
+              echo $((after - before))
+              """,
+              volume.path(),
+              volume.sysfs());
+      assertThat(Long.parseLong(sectors) * 512).isBetween(20 * 4096L, 20 * 128 * 1024L);
     }
   }
 

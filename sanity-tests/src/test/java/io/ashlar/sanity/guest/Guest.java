@@ -2,6 +2,7 @@ package io.ashlar.sanity.guest;
 
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.internal.fixture.Checkout;
 import io.ashlar.sanity.internal.fixture.Waits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -17,9 +19,10 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.TerminalFailureException;
 
 /**
- * An emulated machine on a {@link DevCluster}'s network, beside its machines and other guests. It
- * has all file system modules, including the NFS client, and a disk at /var/lib/ashlar. Closing it
- * cuts its power; a guest of the same name boots with the same disk.
+ * A machine with its own kernel, in QEMU or User-Mode Linux, on a {@link DevCluster}'s network,
+ * beside its machines and other guests. It has all file system modules, including the NFS client,
+ * and a disk at /var/lib/ashlar. Closing it cuts its power; a guest of the same name boots with the
+ * same disk.
  */
 public final class Guest implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -31,7 +34,11 @@ public final class Guest implements AutoCloseable {
   private final List<String> enterNetwork;
   private final List<Process> processes = new ArrayList<>();
 
-  private Guest(DevCluster cluster, String name) throws IOException {
+  /** Under emulation, polling would slow down what it waits for. */
+  private final String pollSeconds;
+
+  private Guest(DevCluster cluster, String name, GuestImage image) throws IOException {
+    this.pollSeconds = image.isUserMode() ? "0.2" : "2";
     this.name = name;
     this.folder = Files.createDirectories(cluster.folder(name));
     String switchPid = Files.readString(folder.resolveSibling("switch.pid")).split(" ", 2)[0];
@@ -53,13 +60,20 @@ public final class Guest implements AutoCloseable {
       String kernelArguments,
       String... hardware)
       throws IOException, InterruptedException {
-    Guest guest = new Guest(cluster, name);
+    Guest guest = new Guest(cluster, name, image);
     try {
-      guest.createHardware();
-      guest.spawn(
-          Stream.concat(
-                  guest.emulator(image, shared, kernelArguments).stream(), Stream.of(hardware))
-              .toList());
+      Map<Path, Path> shares = image.shares();
+      shared.forEach(path -> shares.put(path, path));
+      String mountPoints =
+          shares.keySet().stream().map(Path::toString).collect(Collectors.joining(","));
+      String arguments =
+          "address=%s shares=%s %s".formatted(guest.address(), mountPoints, kernelArguments);
+      guest.createDisk();
+      if (image.isUserMode()) {
+        guest.startUserMode(image, shares.values(), arguments);
+      } else {
+        guest.startEmulator(image, shares.values(), arguments, hardware);
+      }
       guest.awaitBoot();
       return guest;
     } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -72,44 +86,61 @@ public final class Guest implements AutoCloseable {
     return DevCluster.address(name);
   }
 
-  private void createHardware() throws IOException, InterruptedException {
+  private String macAddress() {
+    return "02:00:0a:4d:00:%02x".formatted(Integer.parseInt(name.replace("node", "")));
+  }
+
+  private void createDisk() throws IOException, InterruptedException {
     var _ =
         onHost(
             """
-            ip address replace "$3" dev br0
-            ip link show "$1" || ip tuntap add "$1" mode tap
-            ip link set "$1" master br0 up
-            [ -e "$2" ] || mkfs.ext4 -q -E lazy_itable_init=0 "$2" 6G
+            ip address replace "$2" dev br0
+            [ -e "$1" ] || mkfs.ext4 -q -E lazy_itable_init=0 "$1" 6G
             """,
-            name,
             folder + "/disk",
             HOST_ADDRESS);
   }
 
-  private List<String> emulator(GuestImage image, List<Path> shared, String kernelArguments) {
-    Map<Path, Path> shares = image.shares();
-    shared.forEach(path -> shares.put(path, path));
-    String mountPoints =
-        shares.keySet().stream().map(Path::toString).collect(Collectors.joining(","));
+  private void startUserMode(GuestImage image, Collection<Path> shares, String arguments)
+      throws IOException {
     List<String> command =
         new ArrayList<>(
-            image.emulator(
-                "address=%s shares=%s %s".formatted(address(), mountPoints, kernelArguments)));
+            List.of(
+                Checkout.TOP + "/sanity-tests/guest/user-mode",
+                image.directory().toString(),
+                folder.toString(),
+                macAddress(),
+                "loglevel=5 " + arguments));
+    shares.forEach(share -> command.add(share.toString()));
+    spawn(command);
+  }
+
+  private void startEmulator(
+      GuestImage image, Collection<Path> shares, String arguments, String... hardware)
+      throws IOException, InterruptedException {
+    var _ =
+        onHost(
+            """
+            ip link show "$1" || ip tuntap add "$1" mode tap
+            ip link set "$1" master br0 up
+            """,
+            name);
+    List<String> command = new ArrayList<>(image.emulator(arguments));
     command.addAll(List.of("-accel", "tcg", "-smp", "1", "-m", "1280", "-no-reboot"));
     command.addAll(List.of("-nodefaults", "-display", "none", "-serial", "stdio"));
     command.addAll(List.of("-device", "virtio-rng-pci"));
     command.addAll(List.of("-drive", "if=virtio,format=raw,cache=unsafe,file=" + folder + "/disk"));
     command.addAll(List.of("-netdev", "tap,id=net,script=no,downscript=no,ifname=" + name));
-    String mac = "02:00:0a:4d:00:%02x".formatted(Integer.parseInt(name.replace("node", "")));
-    command.addAll(List.of("-device", "virtio-net-pci,netdev=net,romfile=,mac=" + mac));
+    command.addAll(List.of("-device", "virtio-net-pci,netdev=net,romfile=,mac=" + macAddress()));
     int number = 0;
-    for (Path path : shares.values()) {
+    for (Path path : shares) {
       command.add("-virtfs");
       command.add(
           "local,security_model=none,readonly=on,multidevs=remap,mount_tag=share%s,path=%s"
               .formatted(number++, path));
     }
-    return command;
+    command.addAll(List.of(hardware));
+    spawn(command);
   }
 
   private void awaitBoot() throws IOException, InterruptedException {
@@ -154,7 +185,9 @@ public final class Guest implements AutoCloseable {
   /** Repeats a command until it succeeds. */
   public void await(String condition, Object... arguments)
       throws IOException, InterruptedException {
-    run("until " + condition + "; do ((SECONDS < 240)); sleep 2; done", arguments);
+    run(
+        "until " + condition + "; do ((SECONDS < 240)); sleep " + pollSeconds + "; done",
+        arguments);
   }
 
   /** Makes a Unix socket of the guest reachable at the same path on the host. */

@@ -9,15 +9,24 @@ import java.util.Map;
 
 /** A Debian kernel with a user space, built by {@code sanity-tests/guest/image}. */
 public record GuestImage(Path directory, String architecture) {
+  /** The kernel "version" of User-Mode Linux. It is not emulated, but has one CPU and no ublk. */
+  public static final String USER_MODE = "user-mode";
+
   private static final long BUILD_SECONDS = 1200;
 
   /** Downloads it on first use. The architecture is amd64 or arm64. */
   public static GuestImage of(Path top, String kernel, String architecture)
       throws IOException, InterruptedException {
-    String output =
-        Commands.run(
-            BUILD_SECONDS, List.of(top + "/sanity-tests/guest/image", kernel, architecture));
+    List<String> build =
+        kernel.equals(USER_MODE)
+            ? List.of(top + "/sanity-tests/guest/user-mode-image")
+            : List.of(top + "/sanity-tests/guest/image", kernel, architecture);
+    String output = Commands.run(BUILD_SECONDS, build);
     return new GuestImage(Path.of(output.lines().toList().getLast()), architecture);
+  }
+
+  boolean isUserMode() {
+    return directory.getFileName().toString().startsWith(USER_MODE);
   }
 
   /** Host directories by their mount points in the guest, in mount order. */

@@ -2,6 +2,7 @@ package io.ashlar.sanity.guest;
 
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.internal.fixture.Checkout;
 import io.ashlar.sanity.internal.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,8 +21,11 @@ public final class GuestNode implements AutoCloseable {
 
   private final DevCluster cluster;
   private final String name;
-  private final Path home;
   private final Guest guest;
+  private Path home;
+
+  /** Gets the logs; null if there is none, or the machine is off. */
+  private TestCluster owner;
 
   private GuestNode(DevCluster cluster, String name, Path home, Guest guest) {
     this.cluster = cluster;
@@ -39,12 +43,27 @@ public final class GuestNode implements AutoCloseable {
       String kernelArguments,
       String... hardware)
       throws IOException, InterruptedException {
-    var _ =
-        Commands.run(
-            INSTALL_SECONDS, List.of(top + "/sanity-tests/guest/install", image.architecture()));
-    Path home = top.resolve("target/guest").resolve(image.architecture());
-    List<Path> shared =
-        new ArrayList<>(List.of(home, Path.of(System.getProperty("java.home")).toRealPath()));
+    return boot(List.of(top), cluster, name, image, kernelArguments, hardware);
+  }
+
+  /** Runs the daemons of the first built tree, and can {@link #upgrade} to the others. */
+  static GuestNode boot(
+      List<Path> trees,
+      DevCluster cluster,
+      String name,
+      GuestImage image,
+      String kernelArguments,
+      String... hardware)
+      throws IOException, InterruptedException {
+    List<Path> shared = new ArrayList<>();
+    for (Path tree : trees) {
+      String install = Checkout.TOP + "/sanity-tests/guest/install";
+      var _ =
+          Commands.run(INSTALL_SECONDS, List.of(install, image.architecture(), tree.toString()));
+      shared.add(tree.resolve("target/guest").resolve(image.architecture()));
+    }
+    Path home = shared.getFirst();
+    shared.add(Path.of(System.getProperty("java.home")).toRealPath());
     if (Files.exists(cluster.folder("nfs"))) {
       shared.add(cluster.folder("nfs").toRealPath().getParent());
     }
@@ -54,10 +73,22 @@ public final class GuestNode implements AutoCloseable {
 
   /** Powers it off with the cluster, and keeps its logs. */
   public GuestNode closeWith(TestCluster owner) {
-    owner.onClose(this::close);
-    owner.onClose(() -> owner.saveLog(name + "-log", guest.run("tail -n +1 /run/*.log; dmesg")));
-    owner.onClose(() -> owner.saveLog(name + "-console", guest.console()));
+    this.owner = owner;
+    owner.onClose(this::powerOff);
     return this;
+  }
+
+  /** Keeps the logs first, after those of any earlier boot. */
+  void powerOff() throws IOException, InterruptedException {
+    try {
+      if (owner != null) {
+        owner.saveLog(name + "-console", guest.console());
+        owner.appendLog(name + "-log", guest.run("tail -n +1 /run/*.log; dmesg"));
+      }
+    } finally {
+      owner = null;
+      close();
+    }
   }
 
   public Guest guest() {
@@ -98,6 +129,12 @@ public final class GuestNode implements AutoCloseable {
     guest.run("kill $(pgrep -P $(</run/container.pid))");
     guest.await("[ ! -e /proc/$(</run/container.pid) ]");
     startContainer(flags);
+  }
+
+  /** Replaces the container by that of another tree that the guest booted with. */
+  void upgrade(Path tree, String flags) throws IOException, InterruptedException {
+    home = tree.resolve("target/guest").resolve(home.getFileName());
+    replaceContainer(flags);
   }
 
   private void startContainer(String flags) throws IOException, InterruptedException {

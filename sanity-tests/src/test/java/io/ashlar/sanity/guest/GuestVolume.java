@@ -8,21 +8,21 @@ import io.ashlar.csi.v1.NodeExpandVolumeRequest;
 import io.ashlar.csi.v1.NodeGrpc;
 import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.internal.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** A single-copy volume that is published in a guest. Closing unpublishes and deletes it. */
+/** A volume that is published in a guest. Closing unpublishes and deletes it. */
 final class GuestVolume implements AutoCloseable {
-  private final DevCluster cluster;
+  private final TestCluster cluster;
   private final Guest guest;
   private final String node;
   private final String use;
   private final CsiVolume volume;
 
   GuestVolume(
-      DevCluster cluster,
+      TestCluster cluster,
       Guest guest,
       String node,
       String use,
@@ -34,15 +34,20 @@ final class GuestVolume implements AutoCloseable {
     this.guest = guest;
     this.node = node;
     this.use = use;
+    int replicas = Integer.parseInt(parameters.getOrDefault("ashlar.io/replicas", "0"));
     this.volume =
         CsiVolume.create(
-            cluster, "v" + System.nanoTime(), sizeBytes, 0, use, parameters, mountFlags);
+            cluster, "v" + System.nanoTime(), sizeBytes, replicas, use, parameters, mountFlags);
     guest.run("mkdir -p $1", path().resolveSibling("staging"));
     publish();
   }
 
   String id() {
     return volume.id();
+  }
+
+  CsiVolume csi() {
+    return volume;
   }
 
   /** The device or the mount point, as a pod sees it. */
@@ -58,6 +63,11 @@ final class GuestVolume implements AutoCloseable {
   /** The current device's directory in sysfs. */
   Path sysfs() throws IOException, InterruptedException {
     return Path.of(guest.run("realpath -e /sys/dev/block/$(mountpoint -x /dev/ashlar/$1)", id()));
+  }
+
+  void set(String parameter, String value) {
+    cluster.call(
+        "PATCH", "/volumes/" + id(), Map.of("parameters", Map.of("ashlar.io/" + parameter, value)));
   }
 
   void publish() throws IOException, InterruptedException {
