@@ -74,7 +74,8 @@ final class AgentServer implements AutoCloseable {
                 .following(node.level::current),
             node.dependencies);
     this.service =
-        new AgentService(replicas, coordinators, devices.attachments::resized, node.clock::nanos);
+        new AgentService(
+            replicas, coordinators, devices.attachments::growAfterReplicas, node.clock::nanos);
     telemetry.status.announceMountProblems(mounts.csi::mountProblems);
     PowerLossService powerLoss =
         new PowerLossService(replicas, coordinators, devices.attachments::has);

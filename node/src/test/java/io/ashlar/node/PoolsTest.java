@@ -116,7 +116,7 @@ final class PoolsTest {
           new AgentService(
               pools.replicas,
               PerLoop.single(new Coordinators(first.ports(), first)),
-              (_, _) -> {},
+              (_, _) -> CompletableFuture.completedFuture(null),
               node.clock::nanos);
     }
 

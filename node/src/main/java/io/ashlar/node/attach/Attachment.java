@@ -133,6 +133,9 @@ final class Attachment {
   /** From the volume's record; 0 for the default. Guarded by the volume's lock. */
   int readAheadBytes;
 
+  /** The last growth of the device that a controller waits for. Loop thread only. */
+  CompletableFuture<Void> growth = CompletableFuture.completedFuture(null);
+
   /** The device that applies the limits now. Loop thread only. */
   private ThrottledDevice limiting;
 

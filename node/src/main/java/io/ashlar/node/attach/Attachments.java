@@ -7,9 +7,11 @@ import io.ashlar.guard.RareLog;
 import io.ashlar.keys.KeyException;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.frontend.DeviceSpec;
+import io.ashlar.node.frontend.DeviceStalledException;
 import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.FrontEnd;
 import io.ashlar.node.frontend.fuse.DeviceBusyException;
@@ -264,7 +266,9 @@ public final class Attachments implements AutoCloseable {
                 key,
                 deviceWaits,
                 this::fenced,
-                bytes -> growInBackground(volume, bytes));
+                bytes -> {
+                  var _ = growInBackground(volume, bytes);
+                });
         notes.add(volume); // may fail: what is in the map has a coordinator
         attached.put(volume, current);
         current.open();
@@ -444,21 +448,47 @@ public final class Attachments implements AutoCloseable {
 
   /** The volume's replicas have grown. Call on its loop. Returns at once. */
   public void resized(VolumeId volume, long sizeBytes) {
-    Attachment current = attached.get(volume);
-    if (current != null && current.replicaResized(sizeBytes)) {
-      growInBackground(volume, sizeBytes);
-    }
+    var _ = growAfterReplicas(volume, sizeBytes);
   }
 
-  private void growInBackground(VolumeId volume, long sizeBytes) {
+  /**
+   * As {@link #resized}.
+   *
+   * @return completes when the device has that size, or cannot grow while it is staged. It fails if
+   *     the volume is stalled, so that the controller repeats its request
+   */
+  @Internal
+  public CompletableFuture<Void> growAfterReplicas(VolumeId volume, long sizeBytes) {
+    Attachment current = attached.get(volume);
+    if (current == null || !current.replicaResized(sizeBytes)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    boolean smaller = findDevice(volume).filter(it -> it.sizeBytes() < sizeBytes).isPresent();
+    CompletableFuture<Void> grown = growInBackground(volume, sizeBytes);
+    if (!smaller && current.growth.isDone()) {
+      // A change of parameters sends the present size, and must not wait for a stalled volume.
+      return CompletableFuture.completedFuture(null);
+    }
+    current.growth = grown;
+    return grown;
+  }
+
+  private CompletableFuture<Void> growInBackground(VolumeId volume, long sizeBytes) {
+    CompletableFuture<Void> grown = new CompletableFuture<>();
     context.inBackground(
         () -> {
           try {
             growIfAttached(volume, sizeBytes);
           } catch (IOException e) {
             LOG.warn("event=resize_failed volume={} reason=\"{}\"", volume, e.getMessage());
+            if (e instanceof DeviceStalledException) {
+              grown.completeExceptionally(e);
+            }
+          } finally {
+            grown.complete(null);
           }
         });
+    return grown;
   }
 
   /** Not while the device is made or taken down. */

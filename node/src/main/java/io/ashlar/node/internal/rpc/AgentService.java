@@ -35,8 +35,10 @@ import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.runtime.ReplicaHost;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /** control/v1 NodeAgent: routes the controller's requests to their handlers. */
@@ -56,14 +58,25 @@ public final class AgentService extends NodeAgentGrpc.NodeAgentImplBase {
       PerLoop<Coordinators> loops,
       BiConsumer<VolumeId, Long> resized,
       LongSupplier nanos) {
-    this(new LocalReplicas(loop, host), loops, resized, nanos);
+    this(
+        new LocalReplicas(loop, host),
+        loops,
+        (volume, sizeBytes) -> {
+          resized.accept(volume, sizeBytes);
+          return CompletableFuture.completedFuture(null);
+        },
+        nanos);
   }
 
-  /** For a node with a pool for each disk class. */
+  /**
+   * For a node with a pool for each disk class.
+   *
+   * @param resized completes when the device has grown
+   */
   public AgentService(
       LocalReplicas pools,
       PerLoop<Coordinators> loops,
-      BiConsumer<VolumeId, Long> resized,
+      BiFunction<VolumeId, Long, CompletableFuture<Void>> resized,
       LongSupplier nanos) {
     this.inventory = new ReplicaInventory(pools, nanos);
     this.replicas = new ReplicaRequests(pools, inventory, loops, resized);

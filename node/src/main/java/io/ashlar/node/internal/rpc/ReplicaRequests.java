@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** Creates, deletes, lists, fences and resizes replicas, on their store loops. */
@@ -51,13 +52,13 @@ final class ReplicaRequests {
   private final LocalReplicas pools;
   private final ReplicaInventory inventory;
   private final PerLoop<Coordinators> loops;
-  private final BiConsumer<VolumeId, Long> resized;
+  private final BiFunction<VolumeId, Long, CompletableFuture<Void>> resized;
 
   ReplicaRequests(
       LocalReplicas pools,
       ReplicaInventory inventory,
       PerLoop<Coordinators> loops,
-      BiConsumer<VolumeId, Long> resized) {
+      BiFunction<VolumeId, Long, CompletableFuture<Void>> resized) {
     this.pools = pools;
     this.inventory = inventory;
     this.loops = loops;
@@ -265,9 +266,19 @@ final class ReplicaRequests {
         observer,
         coordinators -> {
           coordinators.find(volume).ifPresent(VolumeCoordinator::recordMayHaveChanged);
-          resized.accept(volume, sizeBytes);
-          respond(observer, ResizeReply.getDefaultInstance());
+          var _ =
+              resized
+                  .apply(volume, sizeBytes)
+                  .whenComplete((_, stalled) -> grown(observer, stalled));
         });
+  }
+
+  private static void grown(StreamObserver<ResizeReply> observer, Throwable stalled) {
+    if (stalled == null) {
+      respond(observer, ResizeReply.getDefaultInstance());
+    } else {
+      observer.onError(Status.UNAVAILABLE.withDescription(stalled.getMessage()).asException());
+    }
   }
 
   private static <T> void finish(StreamObserver<T> observer, Optional<String> error, T reply) {
