@@ -25,6 +25,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -314,5 +316,35 @@ final class ProtectionTest {
     assertThat(east.get("/events").findValuesAsText("reason")).contains("TrashPurged");
     unmountAndDetach(busy, NODE);
     busy.delete();
+  }
+
+  /**
+   * The pool's free space no longer falls, and stays above the share that always causes a purge.
+   */
+  @Test
+  void theTrashYieldsToAWriterThatAlreadyWaits() throws Exception {
+    double percent =
+        west.get("/status").path("capacity").path("totalBytes").asLong() / 100.0 / Site.MIB;
+    long mebibytes = Math.round(60 * percent);
+    CsiVolume old =
+        CsiVolume.create(
+            west, request("older", mebibytes).putParameters("ashlar.io/keep-deleted", "7d"));
+    CsiVolume waiting = attachAndMount(CsiVolume.create(west, request("waiting", mebibytes)), NODE);
+    write(west, old, mebibytes);
+    Future<String> writer =
+        ForkJoinPool.commonPool()
+            .submit(
+                () ->
+                    west.onNode(
+                        "dd if=/dev/urandom of=%s bs=1M count=%d iflag=fullblock oflag=direct",
+                        waiting.target(NODE), mebibytes));
+    west.awaitFindings("OutOfSpace");
+    Thread.sleep(5000); // until the pool's reports show no growth
+
+    old.delete();
+    writer.get();
+    assertThat(west.get("/events").findValuesAsText("reason")).contains("TrashPurged");
+    unmountAndDetach(waiting, NODE);
+    waiting.delete();
   }
 }

@@ -6,6 +6,7 @@ import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Publication;
+import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.SourceLink;
@@ -22,6 +23,9 @@ import java.util.Map;
 final class WritePressure {
   /** No copy may take this last part of a pool. */
   private static final int FREE_PERCENT_MIN = 2;
+
+  /** A node refuses growth with up to this much free: its reserve, and the credit of writers. */
+  private static final long UNUSABLE_BYTES_PER_REPLICA = 64L << 20;
 
   /** Enough to delete a replica and reclaim its segments. */
   private static final Duration HORIZON = Duration.ofSeconds(30);
@@ -53,12 +57,15 @@ final class WritePressure {
       return 0;
     }
     boolean written = false;
+    boolean refused = false;
     boolean copying = false;
+    long replicas = 0;
     long ownBytes = 0;
     for (Versioned<VolumeRecord> stored : cluster.volumesOn(id.node())) {
       VolumeRecord volume = stored.value();
       for (Member member :
           volume.replicas().stream().filter(it -> PoolId.of(it).equals(id)).toList()) {
+        replicas++;
         boolean filled =
             RestoreChanges.active(volume)
                 .filter(it -> it.applied().isEmpty() && !it.demoted())
@@ -73,10 +80,10 @@ final class WritePressure {
           copying |= volume.membership().coordinator().isPresent();
         } else if (RestoreChanges.active(volume).isPresent()) {
           copying |= volume.membership().inUse();
-        } else {
-          written |=
-              volume.membership().inUse()
-                  && volume.publication().filter(Publication::readOnly).isEmpty();
+        } else if (volume.membership().inUse()
+            && volume.publication().filter(Publication::readOnly).isEmpty()) {
+          written = true;
+          refused |= cluster.health().of(volume).has(VolumeFault.Kind.OUT_OF_SPACE);
         }
       }
     }
@@ -87,7 +94,19 @@ final class WritePressure {
         Math.max(
             pool.totalBytes() / 100 * FREE_PERCENT_MIN,
             copying || !written ? 0 : expectedGrowth(id, pool));
-    return written ? needed - pool.freeBytes() - ownBytes : 0;
+    long shortfall = written ? needed - pool.freeBytes() - ownBytes : 0;
+    return refused
+        ? Math.max(shortfall, unusableBytes(pool, replicas) - pool.freeBytes())
+        : shortfall;
+  }
+
+  /**
+   * A refused writer takes no more space, so neither a rate nor a percentage finds it. Its report
+   * outlasts the shortage and may concern another replica, so it counts only in a pool this full.
+   */
+  private long unusableBytes(PoolState pool, long replicas) {
+    return Math.min(
+        replicas * UNUSABLE_BYTES_PER_REPLICA, cluster.placement().space().marginBytes(pool));
   }
 
   /** At most the margin that copies leave, since a small pool is always seconds from full. */
