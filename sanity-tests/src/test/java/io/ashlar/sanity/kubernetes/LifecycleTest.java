@@ -3,6 +3,7 @@ package io.ashlar.sanity.kubernetes;
 import static io.ashlar.sanity.cluster.Report.say;
 import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
 import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
+import static io.ashlar.sanity.internal.checks.ProductFeature.KUBERNETES_INTEGRATION;
 import static io.ashlar.sanity.internal.checks.ProductFeature.UPGRADES;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
     tier = Tier.CI,
     needs = {Need.KUBERNETES, Need.PACKAGES},
     kubernetes = "--plain",
-    covers = {UPGRADES, FAILOVER, BACKUPS},
+    covers = {UPGRADES, FAILOVER, BACKUPS, KUBERNETES_INTEGRATION},
     paths = "^deploy/(helm|package)/")
 final class LifecycleTest extends KubernetesScenario {
   private static final String HELM_UPGRADE =

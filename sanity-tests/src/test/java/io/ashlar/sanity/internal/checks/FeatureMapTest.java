@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.checks.FeatureMap.Row;
+import io.ashlar.sanity.tour.Visits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -72,6 +73,27 @@ final class FeatureMapTest {
                 .filter(check -> check.startsDaemons() && check.isIn(Tier.ROTATING, Tier.NIGHTLY))
                 .flatMap(check -> check.covers().stream()))
         .contains(ProductFeature.values());
+  }
+
+  @Test
+  void everyFeatureMeetsRealDaemonsInEveryCiRun() {
+    assertThat(
+            checks.stream()
+                .filter(
+                    check -> check.startsDaemons() && check.isIn(Tier.DEFAULT, Tier.CI, Tier.SHORT))
+                .flatMap(check -> check.covers().stream()))
+        .contains(ProductFeature.values());
+  }
+
+  @Test
+  void theTourHasOneMethodForEachFeatureThatItCovers() throws ClassNotFoundException {
+    Definition tour =
+        checks.stream().filter(it -> it.shortName().equals("tour")).findFirst().orElseThrow();
+    assertThat(
+            Stream.of(Class.forName("io.ashlar.sanity.tour.TourTest").getDeclaredMethods())
+                .filter(method -> method.isAnnotationPresent(Test.class))
+                .map(method -> method.getAnnotation(Visits.class).value()))
+        .containsExactlyInAnyOrderElementsOf(tour.covers());
   }
 
   @Test
