@@ -75,7 +75,11 @@ final class CatalogTest {
         check.runs().forEach(run -> properties.addAll(List.of(run.properties())));
       }
     }
-    for (Release release : Release.values()) {
+    List<Release> named = List.of(Release.values());
+    if (properties.contains("ashlar.releases=between")) {
+      named = List.of(named.getFirst(), named.getLast());
+    }
+    for (Release release : named) {
       assertThat(properties).contains("ashlar.releases=" + release);
     }
   }

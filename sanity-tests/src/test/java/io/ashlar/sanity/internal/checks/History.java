@@ -5,10 +5,6 @@ import io.ashlar.sanity.internal.checks.Check.Sharing;
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.checks.Definition.Counts;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,34 +14,75 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** This machine's passes, in the cache directory. Concurrent runs append to the same file. */
+/**
+ * The passes that the git log records, in trailers of the form {@code Passed: NAME[/COUNTS] SECONDS
+ * COMMIT [cpu=SECONDS]}. A duration is "-" if it was not measured, and so is a commit if only the
+ * duration is known.
+ */
 final class History {
-  /** Check, counts, seconds or "-", time and commit. */
-  private static final Pattern LINE = Pattern.compile("(\\S+) (\\w+) ([0-9]{1,9}|-) (\\S+) (\\S+)");
+  private static final Pattern TRAILER =
+      Pattern.compile("Passed: ([^/ ]+)(/\\w+)? ([0-9]{1,9}|-) (\\S+)(?: cpu=([0-9]{1,9}))? *");
 
-  private final Path file;
+  /** Two such checks together leave a machine of two cores idle for half of the time. */
+  private static final double WAITING_CORES_MAX = 0.5;
+
+  /**
+   * @param age how many commits are newer
+   */
+  private record Pass(String commit, int age) {}
+
   private final Map<String, Long> durations = new HashMap<>();
-  private final Map<String, String> passes = new HashMap<>();
-  private final Map<String, String> commits = new HashMap<>();
+  private final Map<String, Double> cores = new HashMap<>();
+  private final Map<String, Pass> passes = new HashMap<>();
 
-  History(Workspace workspace) throws IOException {
-    String home = workspace.variable("HOME", System.getProperty("user.home"));
-    String caches = workspace.variable("XDG_CACHE_HOME", home + "/.cache");
-    file =
-        workspace.top().resolve(workspace.variable("ASHLAR_CACHE", caches + "/ashlar"), "passes");
-    for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-      Matcher fields = LINE.matcher(line);
-      if (!fields.matches()) {
-        continue;
-      }
-      if (!fields.group(3).equals("-")) {
-        durations.put(fields.group(1) + " " + fields.group(2), Long.valueOf(fields.group(3)));
-      }
-      if (!fields.group(2).equals(Counts.SHORT.toString())) {
-        passes.put(fields.group(1), fields.group(4));
-        commits.put(fields.group(1), fields.group(5).replace("-dirty", ""));
+  /** Empty outside a git checkout. */
+  History(Workspace workspace) throws IOException, InterruptedException {
+    List<String> commits = workspace.git("rev-list", "HEAD").output().lines().toList();
+    String log =
+        workspace.git("log", "--reverse", "--grep=^Passed: ", "--format=%x00%H%n%B").output();
+    for (String message : log.split("\0", -1)) {
+      List<String> lines = message.lines().toList();
+      for (String line : lines) {
+        Matcher trailer = TRAILER.matcher(line);
+        if (trailer.matches()) {
+          add(trailer, lines.getFirst(), commits);
+        }
       }
     }
+  }
+
+  private void add(Matcher trailer, String carrier, List<String> commits) {
+    String name = trailer.group(1);
+    String key = name + (trailer.group(2) == null ? "" : trailer.group(2));
+    if (!trailer.group(3).equals("-")) {
+      long seconds = Long.parseLong(trailer.group(3));
+      durations.put(key, seconds);
+      if (trailer.group(5) != null) {
+        cores.put(key, Double.parseDouble(trailer.group(5)) / Math.max(1, seconds));
+      }
+    }
+    String tested = trailer.group(4);
+    if (!key.endsWith("/" + Counts.SHORT) && !tested.equals("-")) {
+      // Uncommitted changes are in the commit with the trailer, and so is what a rebase has moved.
+      String commit =
+          commits.stream().filter(it -> it.startsWith(tested)).findFirst().orElse(carrier);
+      Pass pass = new Pass(commit.substring(0, 8), commits.indexOf(commit));
+      passes.merge(name, pass, (earlier, later) -> later.age <= earlier.age ? later : earlier);
+    }
+  }
+
+  static String trailer(
+      Definition check,
+      Counts counts,
+      OptionalLong seconds,
+      OptionalLong cpuSeconds,
+      String commit) {
+    return "Passed: %s %s %s%s"
+        .formatted(
+            key(check, counts),
+            seconds.isPresent() ? seconds.getAsLong() : "-",
+            commit,
+            cpuSeconds.isPresent() ? " cpu=" + cpuSeconds.getAsLong() : "");
   }
 
   /** For a check that has not been measured, and where machines must agree. */
@@ -60,32 +97,27 @@ final class History {
     return durations.getOrDefault(key(check, counts), typicalSeconds(check));
   }
 
-  /** The commit at which the check last passed, with or without uncommitted changes. */
+  /** Whether the check used little CPU time when it last ran alone. */
+  boolean mostlyWaits(Definition check, Counts counts) {
+    return cores.getOrDefault(key(check, counts), Double.MAX_VALUE) <= WAITING_CORES_MAX;
+  }
+
+  /** The commit at which the check last passed. */
   Optional<String> lastCommit(Definition check) {
-    return Optional.ofNullable(commits.get(check.shortName()));
+    return Optional.ofNullable(passes.get(check.shortName())).map(Pass::commit);
   }
 
   /** Among those without a pass, the shortest is first. */
   Comparator<Definition> oldestPassFirst() {
-    return Comparator.comparing((Definition check) -> passes.getOrDefault(check.shortName(), ""))
+    Pass never = new Pass("", Integer.MAX_VALUE);
+    return Comparator.comparingInt(
+            (Definition check) -> -passes.getOrDefault(check.shortName(), never).age)
         .thenComparingLong(check -> seconds(check, Counts.SMALL));
-  }
-
-  void record(Definition check, Counts counts, OptionalLong seconds, String commit)
-      throws IOException {
-    String duration = seconds.isPresent() ? Long.toString(seconds.getAsLong()) : "-";
-    Files.createDirectories(file.getParent());
-    Files.writeString(
-        file,
-        "%s %s %s %s\n".formatted(key(check, counts), duration, Instant.now(), commit),
-        StandardOpenOption.CREATE,
-        StandardOpenOption.APPEND);
   }
 
   /** Only one tier does less at short counts. */
   private static String key(Definition check, Counts counts) {
-    return check.shortName()
-        + " "
-        + (counts == Counts.SHORT && !check.isIn(Tier.SHORT) ? Counts.SMALL : counts);
+    boolean usual = counts == Counts.SMALL || (counts == Counts.SHORT && !check.isIn(Tier.SHORT));
+    return check.shortName() + (usual ? "" : "/" + counts);
   }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Shell commands that run in their own process group, and write to a log. */
 final class Job {
@@ -22,7 +23,11 @@ final class Job {
 
   private final Process process;
   private final long started = System.nanoTime();
+  private final long busyTicksAtStart = busyTicks();
   private long shownBytes;
+
+  /** Whether another job has run at the same time. */
+  boolean overlapped;
 
   Job(
       Workspace workspace,
@@ -66,6 +71,17 @@ final class Job {
 
   long seconds() {
     return Duration.ofNanos(System.nanoTime() - started).toSeconds();
+  }
+
+  /** The whole machine's, because a check's daemons are no descendants of it. */
+  long cpuSeconds() throws IOException {
+    return (busyTicks() - busyTicksAtStart) / 100;
+  }
+
+  /** User, nice, system, interrupt and softirq time, in hundredths of a second. */
+  private static long busyTicks() throws IOException {
+    String[] fields = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1);
+    return IntStream.of(1, 2, 3, 6, 7).mapToLong(field -> Long.parseLong(fields[field])).sum();
   }
 
   /** Copies what it has written since the last call. */

@@ -47,6 +47,9 @@ final class Jobs {
     }
     Job job = new Job(workspace, name, script, variables, background);
     running.add(new Running(job, listener));
+    if (running.size() > 1) {
+      running.forEach(each -> each.job.overlapped = true);
+    }
     return job;
   }
 

@@ -29,13 +29,13 @@ record Options(
         --changed          what the changes since ASHLAR_BASE can break; by default since the upstream branch or main
         --all              every check at small counts
         --full [CHECK...]  every check; large counts for all of them, or only for those named
-        --due MINUTES      as many checks as fit: first those whose code has changed since they last passed here
+        --due MINUTES      the checks whose code has changed since their last pass, the oldest first, as many as fit
         --ci               what .ci/run runs: the fixed checks, and with ASHLAR_BASE some of --changed
       options:
         --no-guests        leave out the checks with emulated machines
         --no-benchmarks    leave out the benchmarks
         --part I/N         only the Ith of N parts of about the same duration
-        --record           implied: every pass and its duration is kept in the cache directory
+        --record           implied: prints the trailers with which the next commit records the passes
         --list             print the selected checks instead of running them
       checks:
       """;

@@ -14,19 +14,20 @@ import java.util.Set;
 
 /** Reports and records the outcome of each check. */
 final class Results {
+  private record Run(long seconds, long cpuSeconds, boolean overlapped) {}
+
   private final PrintStream out;
-  private final History history;
   private final String commit;
   private final long started = System.nanoTime();
-  private final Map<Definition, List<Long>> runSeconds = new HashMap<>();
+  private final Map<Definition, List<Run>> runs = new HashMap<>();
+  private final List<String> trailers = new ArrayList<>();
   private final Set<Definition> failed = new LinkedHashSet<>();
   private final List<Definition> skipped = new ArrayList<>();
   private final List<Job> failedJobs = new ArrayList<>();
   private int passed;
 
-  Results(PrintStream out, History history, String commit) {
+  Results(PrintStream out, String commit) {
     this.out = out;
-    this.history = history;
     this.commit = commit;
   }
 
@@ -43,26 +44,38 @@ final class Results {
    * @param yielded whether it ran at a lower priority than others, so that its duration means
    *     nothing
    */
-  void runEnded(Definition check, Counts counts, Job job, boolean yielded) {
+  void runEnded(Definition check, Counts counts, Job job, boolean yielded) throws IOException {
     if (!job.succeeded()) {
       failed.add(check);
       failedJobs.add(job);
     }
-    List<Long> ended = runSeconds.computeIfAbsent(check, _ -> new ArrayList<>());
-    ended.add(job.seconds());
+    List<Run> ended = runs.computeIfAbsent(check, _ -> new ArrayList<>());
+    ended.add(new Run(job.seconds(), job.cpuSeconds(), job.overlapped));
     if (ended.size() < check.runs().size()) {
       return;
     }
-    long seconds = ended.stream().mapToLong(Long::longValue).sum();
+    long seconds = ended.stream().mapToLong(Run::seconds).sum();
     out.printf("%s %s %d s%n", failed.contains(check) ? "FAIL" : "PASS", check.name(), seconds);
     if (!failed.contains(check)) {
       passed++;
-      try {
-        history.record(
-            check, counts, yielded ? OptionalLong.empty() : OptionalLong.of(seconds), commit);
-      } catch (IOException unwritable) {
-        out.println("verify: cannot record the pass: " + unwritable);
-      }
+      OptionalLong cpuSeconds =
+          ended.stream().anyMatch(Run::overlapped)
+              ? OptionalLong.empty()
+              : OptionalLong.of(ended.stream().mapToLong(Run::cpuSeconds).sum());
+      trailers.add(
+          History.trailer(
+              check,
+              counts,
+              yielded ? OptionalLong.empty() : OptionalLong.of(seconds),
+              cpuSeconds,
+              commit));
+    }
+  }
+
+  void showTrailers() {
+    if (!trailers.isEmpty()) {
+      out.println("To record the passes, end the next commit's message with:");
+      trailers.forEach(out::println);
     }
   }
 

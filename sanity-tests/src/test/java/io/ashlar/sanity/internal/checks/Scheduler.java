@@ -26,7 +26,7 @@ final class Scheduler {
     ALONE,
     SHARED_CLUSTER;
 
-    static Stage of(Definition check, Counts counts) {
+    static Stage of(Definition check, Counts counts, History history) {
       // At small counts the short tier runs for a fixed time, and needs the processor for it.
       boolean background =
           check.shares(Sharing.BACKGROUND) && !(check.isIn(Tier.SHORT) && counts == Counts.SMALL);
@@ -36,7 +36,9 @@ final class Scheduler {
       if (check.needs(Need.CLASSES)) {
         return background ? BESIDE_TESTS : MODULE_TESTS;
       }
-      if (check.shares(Sharing.MACHINE)) {
+      boolean light =
+          check.isIn(Tier.ROTATING) && check.needs(Need.ROOT) && history.mostlyWaits(check, counts);
+      if (check.shares(Sharing.MACHINE) || light) {
         return SHARED_MACHINE;
       }
       return check.shares(Sharing.CLUSTER) ? SHARED_CLUSTER : ALONE;
@@ -45,16 +47,23 @@ final class Scheduler {
 
   private final Workspace workspace;
   private final Options options;
+  private final History history;
   private final Map<Definition, Counts> checks;
   private final Results results;
   private final Jobs jobs;
   private final Path scratch = Files.createTempDirectory("ashlar");
   private boolean packaged;
 
-  Scheduler(Workspace workspace, Options options, Map<Definition, Counts> checks, Results results)
+  Scheduler(
+      Workspace workspace,
+      Options options,
+      History history,
+      Map<Definition, Counts> checks,
+      Results results)
       throws IOException {
     this.workspace = workspace;
     this.options = options;
+    this.history = history;
     this.checks = checks;
     this.results = results;
     jobs = new Jobs(workspace, options.mode() == Mode.DEFAULT);
@@ -73,7 +82,7 @@ final class Scheduler {
       }
       for (Stage stage : Stage.values()) {
         for (Definition check : checks.keySet()) {
-          if (Stage.of(check, checks.get(check)) == stage) {
+          if (Stage.of(check, checks.get(check), history) == stage) {
             start(check, stage);
           }
         }
@@ -92,7 +101,9 @@ final class Scheduler {
   private void build() throws IOException, InterruptedException {
     if (checks.keySet().stream()
         .anyMatch(check -> check.needs(Need.CLASSES) || !check.isScript())) {
-      require(step("compile", "ASHLAR_BUILD=tests deploy/dev/build"));
+      // CI compiles once, with Error Prone and the format check.
+      String kind = options.mode() == Mode.CI ? "checked" : "tests";
+      require(step("compile", "ASHLAR_BUILD=" + kind + " deploy/dev/build"));
     }
     // Never beside tests: Maven rewrites class paths and the UI's bundle. After a failure, each
     // check tries again.

@@ -41,7 +41,6 @@ import io.ashlar.sanity.internal.checks.Check.Tier;
     command = "for task in lint typecheck test; do npm -C controller/ui run -s $task; done")
 @Check(
     name = "08-java-static",
-    tier = Tier.CI,
     needs = Need.SOURCES,
     sharing = Sharing.BACKGROUND,
     tools = "build",

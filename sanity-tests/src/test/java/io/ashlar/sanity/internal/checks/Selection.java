@@ -81,7 +81,7 @@ final class Selection {
     }
   }
 
-  /** Why {@code --due} prefers the check; empty if nothing that it covers has changed. */
+  /** Why {@code --due} selects the check; empty if nothing that it covers has changed. */
   String whyDue(Definition check) {
     return due.getOrDefault(check, "");
   }
@@ -108,15 +108,18 @@ final class Selection {
 
   private void addDue() throws IOException, InterruptedException {
     findDue();
-    Comparator<Definition> changedFirst = Comparator.comparing(check -> !due.containsKey(check));
     long seconds = 60L * options.minutes();
     addFitting(
-        checks.stream().sorted(changedFirst.thenComparing(history.oldestPassFirst())).toList(),
+        checks.stream().filter(due::containsKey).sorted(history.oldestPassFirst()).toList(),
         seconds);
-    Options.require(!selected.isEmpty(), "no check fits in " + options.minutes() + " min");
+    Options.require(
+        due.isEmpty() || !selected.isEmpty(), "no check fits in " + options.minutes() + " min");
     mention(
         "longer than " + options.minutes() + " min",
-        checks.stream().filter(check -> history.seconds(check, Counts.SMALL) > seconds).toList());
+        checks.stream()
+            .filter(
+                check -> due.containsKey(check) && history.seconds(check, Counts.SMALL) > seconds)
+            .toList());
   }
 
   /** One check of the rotation, if one is asked for. */
@@ -145,7 +148,7 @@ final class Selection {
       addFitting(
           affected.stream().filter(check -> check.isIn(Tier.ROTATING)).toList(), AFFECTED_SECONDS);
       mention(
-          "affected, but left to the nightly run",
+          "affected, but left to --due",
           affected.stream().filter(check -> !selected.containsKey(check)).toList());
     }
   }

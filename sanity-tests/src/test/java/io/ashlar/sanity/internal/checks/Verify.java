@@ -62,7 +62,8 @@ final class Verify {
         "%d checks, roughly %d min once built".formatted(selected, Math.ceilDiv(seconds, 60));
     if (options.list()) {
       checks.keySet().stream()
-          .sorted(Comparator.comparing(check -> Scheduler.Stage.of(check, checks.get(check))))
+          .sorted(
+              Comparator.comparing(check -> Scheduler.Stage.of(check, checks.get(check), history)))
           .map(check -> check.name() + " " + checks.get(check) + "  " + selection.whyDue(check))
           .forEach(line -> workspace.out().println(line.strip()));
       workspace.err().println(estimate);
@@ -73,7 +74,7 @@ final class Verify {
         workspace
             .query("git describe --always --dirty --abbrev=8 --exclude '*' || echo unknown")
             .output();
-    Results results = new Results(workspace.out(), history, commit);
+    Results results = new Results(workspace.out(), commit);
     List<Definition> privileged =
         checks.keySet().stream().filter(Definition::needsPrivileges).toList();
     if (!privileges.succeeded() && !privileged.isEmpty()) {
@@ -100,7 +101,10 @@ final class Verify {
     if (workspace.isSet("ASHLAR_SEED")) {
       workspace.out().println("ASHLAR_SEED=" + workspace.variable("ASHLAR_SEED", ""));
     }
-    new Scheduler(workspace, options, checks, results).run();
+    new Scheduler(workspace, options, history, checks, results).run();
+    if (options.mode() != Options.Mode.DEFAULT) {
+      results.showTrailers();
+    }
     return results.summarize(selected);
   }
 }

@@ -26,7 +26,6 @@ final class VerifyTest {
   private static final String SOURCES = "sanity-tests/src/test/java/";
   private static final String RUNNER = SOURCES + PACKAGE.replace('.', '/');
   private static final String REPORT = "echo ran ${0##*-} $ASHLAR_COUNTS $1";
-  private static final String PASSES = ".cache/ashlar/passes";
 
   private final List<String> table = new ArrayList<>();
   private ScriptTree tree;
@@ -157,7 +156,7 @@ final class VerifyTest {
     tree.write("node/src/main/java/io/ashlar/gc/Collector.java", "");
     for (String base : List.of("HEAD", "0000000")) {
       assertThat(verify("ASHLAR_BASE=" + base + " --ci --list"))
-          .contains("nightly run: 30-planted 79-new", "57-space small\n4 checks");
+          .contains("--due: 30-planted 79-new", "57-space small\n4 checks");
     }
   }
 
@@ -177,7 +176,7 @@ final class VerifyTest {
   }
 
   @Test
-  void errorProneRunsFromTheBuildUntilAfterTheUnitTests() throws Exception {
+  void aBackgroundCheckOfSourcesRunsFromTheBuildUntilAfterTheUnitTests() throws Exception {
     tree.fake("deploy/dev/build", "cat started");
     replace("10-build", "echo warning >tested");
     script(
@@ -189,6 +188,13 @@ final class VerifyTest {
     assertThat(verify("--ci"))
         .containsSubsequence("beside", "warning", "FAIL 08-static", "ran demo")
         .endsWith("3 passed, 1 failed: 08-static\nexit 1");
+  }
+
+  @Test
+  void onlyCiCompilesWithTheStaticChecks() throws Exception {
+    tree.fake("deploy/dev/build", "echo ran $ASHLAR_BUILD");
+    assertThat(ran("--ci")).startsWith("checked");
+    assertThat(ran("build")).startsWith("tests");
   }
 
   @Test
@@ -260,42 +266,49 @@ final class VerifyTest {
   }
 
   @Test
-  void dueRunsTheOldestPassesThatFitAndRecordsThem() throws Exception {
-    tree.write(
-        PASSES,
-        """
-        build small 60 2003-01-01T00:00:00Z c
-        demo small 60 2001-01-01T00:00:00Z a
-        faults small 60 2002-01-01T00:00:00Z b
-        faults short 9 2004-01-01T00:00:00Z d
-        torn li
-        """);
-    assertThat(ran("--due 5")).containsExactly("new small", "demo small");
+  void dueRunsWhatHasChangedSinceItsPassInTheLogTheOldestFirst() throws Exception {
+    script("57-space", "covers = STORE", REPORT);
+    commit();
+    recordPasses("new 60", "build 60", "faults/short 9", "torn line");
+    recordPasses("space 60", "demo 60");
+    assertThat(verify("--due 60 --list")).startsWith("73-faults small  no pass\n1 checks");
+    recordPasses("faults 60");
+    assertThat(verify("--due 60")).endsWith("0 passed, 0 failed\nexit 0");
 
-    replace("73-faults", "false");
-    assertThat(verify("--due 1")).endsWith("1 failed: 73-faults\nexit 1");
-    assertThat(tree.root().resolve(PASSES))
-        .content()
-        .containsOnlyOnce("faults small")
-        .containsPattern("new small \\d+ \\S+Z \\w+");
+    tree.write("node/src/main/java/io/ashlar/gc/Collector.java", "");
+    assertThat(verify("--due 1 --list"))
+        .containsPattern("^79-new small  changed since \\w+: STORE\n1 checks");
+    assertThat(ran("--due 60")).containsExactly("new small", "space small");
   }
 
   @Test
-  void duePrefersChecksWhoseFeatureHasChangedSinceTheirPass() throws Exception {
+  void thePrintedTrailersRecordOnlyPassesAndTheirUncommittedChanges() throws Exception {
     commit();
-    tree.write(
-        PASSES,
-        """
-        build small 60 2001-01-01T00:00:00Z main
-        demo small 60 2002-01-01T00:00:00Z main
-        faults small 60 2003-01-01T00:00:00Z main
-        new small 60 2004-01-01T00:00:00Z main-dirty
-        """);
-    assertThat(verify("--due 1 --list")).startsWith("10-build small\n1 checks");
+    replace("79-new", "true");
+    replace("73-faults", "false");
+    List<String> trailers =
+        verify("new faults").lines().filter(it -> it.startsWith("Passed: ")).toList();
+    assertThat(trailers).singleElement().asString().matches("Passed: new \\d+ \\w+-dirty cpu=\\d+");
 
-    tree.write("node/src/main/java/io/ashlar/gc/Collector.java", "");
-    assertThat(verify("--due 2 --list"))
-        .startsWith("10-build small\n79-new small  changed since main: STORE\n2 checks");
+    git("commit -qam 'b\n\n" + trailers.getFirst() + "'");
+    assertThat(verify("--due 60 --list")).contains("73-faults").doesNotContain("79-new");
+  }
+
+  @Test
+  void checksThatMostlyWaitedShareTheMachine() throws Exception {
+    script("a", "covers = STORE", "cat meeting");
+    script("b", "covers = STORE", "echo >meeting");
+    commit();
+    git(
+        "commit -q --allow-empty -m 'b\n\n"
+            + "Passed: a 60 - cpu=20\n"
+            + "Passed: b 60 - cpu=30\n"
+            + "Passed: new 60 - cpu=31'");
+    tree.run("mkfifo meeting");
+    assertThat(verify("new a b"))
+        .containsSubsequence("PASS a", "ran new")
+        .doesNotContainPattern("Passed: [ab] .*cpu=")
+        .endsWith("3 passed, 0 failed\nexit 0");
   }
 
   @Test
@@ -374,11 +387,22 @@ final class VerifyTest {
   }
 
   private void commit() throws Exception {
-    assertThat(
-            tree.run(
-                "git init -qb main && git add . && git -c user.name=a -c user.email=a commit -qm"
-                    + " a"))
-        .isEqualTo("exit 0");
+    tree.write(".gitignore", "target\n");
+    git("init -qb main && git add .");
+    git("commit -qm a");
+  }
+
+  /** Each is a name and a duration, and has passed at the present commit. */
+  private void recordPasses(String... passes) throws Exception {
+    StringBuilder message = new StringBuilder("Record passes\n");
+    for (String pass : passes) {
+      message.append("\nPassed: ").append(pass).append(" $(git rev-parse --short=8 HEAD)");
+    }
+    git("commit -q --allow-empty -m \"" + message + "\"");
+  }
+
+  private void git(String arguments) throws Exception {
+    assertThat(tree.run("git -c user.name=a -c user.email=a " + arguments)).isEqualTo("exit 0");
   }
 
   /** Takes variables and arguments, and returns the output followed by the line "exit N". */
