@@ -165,6 +165,10 @@ public final class LogStore implements StoreEngine {
     return engine.reclaimer.pending();
   }
 
+  boolean isCheckpointing() {
+    return !engine.checkpointer.idle();
+  }
+
   /** Requests a checkpoint, which shortens the next recovery. */
   public void checkpoint() {
     engine.checkpointer.start();

@@ -1,5 +1,7 @@
 package io.ashlar.store;
 
+import static io.ashlar.model.Invariants.check;
+
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.BlockSeal;
@@ -98,29 +100,38 @@ public final class StoreProbe {
 
   /**
    * Units that live on the disk, found by going through all maps; the engine has come to rest. It
-   * has to be what the engine has counted ({@link Segments#liveTotal}).
+   * has to be what the engine has counted ({@link Segments#liveTotal}). Fails if one of the blocks
+   * is marked as dead.
    */
   static long liveUnits(LogStore store) {
     long units = 0;
     for (ReplicaStore replica : store.replicas()) {
       for (VolumeMap map : ((LogReplica) replica).content().maps()) {
         for (Shard shard : map.shards()) {
-          units += liveUnits(map, shard);
+          units += liveUnits(store.segments(), map, shard);
         }
       }
     }
     return units;
   }
 
-  private static long liveUnits(VolumeMap map, Shard shard) {
+  private static int liveUnits(Segments segments, VolumeMap map, long block, long place) {
+    int units = Place.liveUnits(BlockSeal.lengthOf(map.seal(block)));
+    long page = Place.pageNumber(place);
+    check(
+        !segments.isKnownDead(
+            segments.segmentOf(page), segments.pageOf((int) page), Place.offsetBytes(place), units),
+        "Live block %s is marked as dead",
+        block);
+    return units;
+  }
+
+  private static long liveUnits(Segments segments, VolumeMap map, Shard shard) {
     long[] units = new long[1];
     map.visitNow(
         shard.number(),
         (block, version, place) ->
-            units[0] +=
-                place == Place.NONE || place == Place.LOST
-                    ? 0
-                    : Place.liveUnits(BlockSeal.lengthOf(map.seal(block))));
+            units[0] += Place.isData(place) ? liveUnits(segments, map, block, place) : 0);
     for (int i = 0; i < Shard.MIDS; i++) {
       long first = VolumeMap.firstExtentOf((long) shard.number() * Shard.MIDS + i);
       units[0] += unitsOf(shard.word(i));

@@ -455,6 +455,7 @@ final class TightRun {
 
   private boolean isAtRest() {
     return outstanding == 0
+        && !fixture.store.isCheckpointing() // one that lacks a segment never ends
         && fixture.store.deadNodes() == 0
         && volumes.values().stream().noneMatch(each -> ((LogReplica) each.store()).isFolding());
   }

@@ -5,6 +5,7 @@ import static io.ashlar.store.format.Format.PAGE_BYTES;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.checkpoint.CheckpointRecord.SegmentTable;
 import io.ashlar.store.format.CheckpointPiece;
 import io.ashlar.store.format.Format;
@@ -16,20 +17,24 @@ import io.ashlar.store.log.LogSequence;
 import io.ashlar.store.map.FrozenMaps;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.segment.Segments;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
  * Writes consistent checkpoints, which bound log replay and free empty segments.
  *
  * <pre>
- * IDLE     -> QUIETING  on request
- * QUIETING -> NODES     no batch is in flight; the state is frozen
- * NODES    -> RECORD    the dirty index pages are in the log
- * RECORD   -> SEALING   the record is in the log
- * SEALING  -> IDLE      sync, older superblock, sync, other superblock, sync
+ * IDLE       -> QUIESCING   on request
+ * QUIESCING  -> RELEASING   no batch is in flight, and too few segments are free
+ * either     -> INDEX       the state is frozen
+ * INDEX      -> RECORD      the dirty index pages are in the log
+ * RECORD     -> COMMITTING  the record is in the log
+ * COMMITTING -> IDLE        sync, older superblock, sync, other superblock, sync
  * </pre>
  *
  * <p>Invariant: a segment is freed only when neither superblock depends on it. Writes continue once
@@ -53,6 +58,12 @@ public final class Checkpointer {
 
     FrozenMaps freeze(FrozenMaps.LiveTable live);
 
+    /** An upper bound on the index bytes that {@link #freeze} would capture. */
+    @Internal
+    default long dirtyBytes() {
+      return 0;
+    }
+
     void thawed();
 
     /** The checkpoint is durable. */
@@ -62,6 +73,7 @@ public final class Checkpointer {
   private enum State {
     IDLE,
     QUIESCING,
+    RELEASING,
     INDEX,
     RECORD,
     COMMITTING
@@ -159,9 +171,40 @@ public final class Checkpointer {
 
   /** Called when a stream becomes idle. */
   public void quiet() {
-    if (state == State.QUIESCING && !stopped && host.quiet()) {
+    if (state != State.QUIESCING || stopped || !host.quiet()) {
+      return;
+    }
+    int needed = segments.neededForCheckpoint(host.dirtyBytes());
+    segments.holdForCheckpoint(needed);
+    int missing = needed - segments.freeCount();
+    if (missing > 0 && !segments.releasableEarly().isEmpty()) {
+      // Recovery from the last checkpoint would miss writes to these segments, so no other stream
+      // may use
+      // them. The hold ensures that, because no more than the needed number become free.
+      state = State.RELEASING;
+      sync(() -> releaseEarly(missing));
+    } else {
       freeze();
     }
+  }
+
+  /**
+   * In a segment that recovery does not find, an interrupted attempt may have left a summary with
+   * the sequence that this one will use. An abandoned segment is found, and its summary must stay:
+   * it keeps recovery from scanning a mixture of old and new batches.
+   */
+  private void releaseEarly(int count) {
+    List<Integer> released = segments.releaseEarly(count);
+    eraseSummaries(released.stream().filter(it -> !segments.isAbandoned(it)).iterator());
+  }
+
+  private void eraseSummaries(Iterator<Integer> released) {
+    if (!released.hasNext()) {
+      freeze();
+      return;
+    }
+    long offset = segments.offsetBytes(released.next(), segments.segmentPages() - 1);
+    writePage(offset, _ -> {}, () -> eraseSummaries(released));
   }
 
   private void freeze() {
@@ -241,11 +284,16 @@ public final class Checkpointer {
   }
 
   private void write(Superblock next, boolean toA, Runnable then) {
+    writePage(toA ? Format.SUPERBLOCK_A_OFFSET : Format.SUPERBLOCK_B_OFFSET, next::encode, then);
+  }
+
+  /** Writes and syncs a page that is zero except for what {@code content} fills in. */
+  private void writePage(long offset, Consumer<ByteBuffer> content, Runnable then) {
     Payload page = pool.lease(PAGE_BYTES);
     page.view().put(0, new byte[PAGE_BYTES]);
-    next.encode(page.view());
+    content.accept(page.view());
     disk.write(
-        toA ? Format.SUPERBLOCK_A_OFFSET : Format.SUPERBLOCK_B_OFFSET,
+        offset,
         page.view(),
         errno -> {
           page.release();
@@ -267,6 +315,12 @@ public final class Checkpointer {
     aIsOlder = !aIsOlder;
     lastLsn = record.lsn();
     segments.release(empty);
+    segments.holdForCheckpoint(0);
+    for (int i = 0; i < segments.count(); i++) {
+      if (table.states()[i] == CheckpointRecord.CLOSED) {
+        segments.markCheckpointed(i, live[i]);
+      }
+    }
     boolean grown = next.segmentCount() > segments.count();
     if (grown) {
       segments.growTo(next.segmentCount());

@@ -20,6 +20,7 @@ import io.ashlar.store.format.Superblock;
 import io.ashlar.store.gc.GcScheduler;
 import io.ashlar.store.gc.SegmentCleaner;
 import io.ashlar.store.gc.SubtreeReclaimer;
+import io.ashlar.store.gc.internal.DeadBlockHints;
 import io.ashlar.store.gc.internal.Defragmenter;
 import io.ashlar.store.internal.DiskScheduler;
 import io.ashlar.store.internal.IoClass;
@@ -61,9 +62,6 @@ public final class Engine {
   /** Client writes in a second, below which the disk counts as quiet. */
   private static final long QUIET_BYTES = 1 << 20;
 
-  /** Besides the map cache, the bitmaps of dead pages may take this fraction of its size. */
-  private static final int DEAD_PAGES_CACHE_FRACTION = 16;
-
   public final Segments segments;
   public final MapCache cache;
   public final DiskScheduler scheduler;
@@ -81,6 +79,7 @@ public final class Engine {
   private final IndexLog indexLog;
   private final SegmentCleaner cleaner;
   private final GcScheduler gc;
+  private final DeadBlockHints hints;
   private final Scrubber scrubber;
   private final Discarder discarder;
   private final OptionalCheckpoints optional;
@@ -211,9 +210,9 @@ public final class Engine {
             counters,
             options.scrub(),
             new ScrubHost());
+    this.hints = new DeadBlockHints(disk, pool, segments, sequence, diskId);
     this.optional = new OptionalCheckpoints(checkpointer, segments, found.stats().entries());
     this.discarder = new Discarder(scheduler, timers, segments, counters, this::wakeWriters);
-    segments.trackDeadPages(options.mapCacheBytes() / DEAD_PAGES_CACHE_FRACTION);
     this.node = options.node();
     this.nodeIo = found.nodeIo();
     nodeIo.setHost(new NodeHost());
@@ -229,7 +228,7 @@ public final class Engine {
     replicas.all().forEach(merger::enqueueDeleted);
     indexLog.pump(); // replay may have exceeded the cache budget
     gc.schedule();
-    discarder.pump();
+    hints.load(discarder::pump);
   }
 
   /** Call every second. */
@@ -298,11 +297,21 @@ public final class Engine {
     cleaner.stop();
     defragmenter.stop();
     merger.stop();
-    optional.saveAll(done);
+    optional.saveAll(() -> saveHints(done));
+  }
+
+  private void saveHints(Runnable done) {
+    hints.save(
+        synced -> groupCommit.request(synced::accept),
+        () -> {
+          wakeWriters();
+          done.run();
+        });
   }
 
   public void stop() {
     nodeIo.stop();
+    hints.stop();
     gc.stop();
     discarder.stop();
     growth.stop();
@@ -494,6 +503,21 @@ public final class Engine {
     }
 
     @Override
+    public boolean hasClients() {
+      return scheduler.hasClients();
+    }
+
+    @Override
+    public boolean isReclaiming() {
+      return reclaimer.pending() > 0;
+    }
+
+    @Override
+    public boolean mayClearDirtyPages() {
+      return !indexLog.lacksSpace() || !checkpointer.idle();
+    }
+
+    @Override
     public void collected(int blocks) {
       counters.collected(blocks);
       gc.schedule();
@@ -597,6 +621,11 @@ public final class Engine {
       replicas.all().forEach(replica -> maps.addAll(replica.content().maps()));
       optional.frozen();
       return cache.freeze(maps, live);
+    }
+
+    @Override
+    public long dirtyBytes() {
+      return cache.dirtyBytes();
     }
 
     @Override

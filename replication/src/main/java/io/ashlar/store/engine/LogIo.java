@@ -250,6 +250,7 @@ public final class LogIo implements ReplicaIo {
     if (status.isFailed()) {
       status.later(done, Result.FAILED);
     } else {
+      engine.foreground.endGathering();
       engine.groupCommit.request(status.completion(done));
     }
   }

@@ -16,6 +16,9 @@ public final class GcScheduler {
 
   private static final int WANTED_MAX = 64;
 
+  /** The cleaner reaches its full pace when it lacks this share of the spare segments. */
+  private static final double LAG_RANGE = 0.5;
+
   /**
    * Checkpoints to try when no segment is empty. The first rewrites moved index pages; the others
    * release space held by lost blocks.
@@ -93,7 +96,9 @@ public final class GcScheduler {
     if (longReplay) {
       segments.reserveForIndex(cache.unsavedBytes());
     }
-    if (segments.indexSegments() > before || (cache.wantsCheckpoint() && checkpointer.idle())) {
+    if (segments.indexSegments() > before
+        || cleaner.mayResume()
+        || (cache.wantsCheckpoint() && checkpointer.idle())) {
       schedule();
     }
   }
@@ -191,14 +196,23 @@ public final class GcScheduler {
     if (behind || cache.wantsCheckpoint()) {
       checkpoint();
     }
-    if (free >= wanted) {
-      return;
+    if (free < wanted) {
+      reclaimSpace(free, reserve, wanted);
     }
+    cleaner.resume();
+  }
+
+  private void reclaimSpace(int free, int reserve, int wanted) {
+    int record = segments.checkpointSegments();
     int empty = segments.empty().size();
     int gain = Math.max(0, empty - record);
     boolean urgent = needed || free <= reserve + 1;
     boolean enough = gain >= freedAtOnce() && free + gain >= wanted;
     if ((needed && empty > 0) || enough || (urgent && gain + segments.indexSegments() > 0)) {
+      checkpoint();
+    }
+    cleaner.setLag(urgent ? 1 : (wanted - free - gain - 1) / (LAG_RANGE * (wanted - reserve)));
+    if (cleaner.needsCheckpoint()) {
       checkpoint();
     }
     if (free + gain < wanted) {

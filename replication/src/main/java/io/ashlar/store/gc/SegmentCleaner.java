@@ -17,17 +17,22 @@ import io.ashlar.store.log.LogStream;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache;
 import io.ashlar.store.map.NodeWord;
+import io.ashlar.store.map.Place;
 import io.ashlar.store.map.Steps;
 import io.ashlar.store.map.VolumeMap;
 import io.ashlar.store.read.BlockReader;
 import io.ashlar.store.read.SummaryReader;
 import io.ashlar.store.replica.OpenReplica;
+import io.ashlar.store.replica.ReplicaContent;
 import io.ashlar.store.segment.PlacedEntry;
 import io.ashlar.store.segment.Segments;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +43,10 @@ import java.util.function.Consumer;
  * <p>Invariant: a move takes effect only if the map still points at the old location. Control
  * entries need no copying, because the checkpoint that frees the segment covers them. One segment
  * at a time; loop thread only.
+ *
+ * <p>The first pass over a victim trusts the marks of dead blocks and the shortcuts of {@link
+ * SnapshotSearch}. A block that it misses keeps the segment's live count above zero, so it is not
+ * lost (I19), and an exhaustive pass then finds it.
  */
 public final class SegmentCleaner {
   /** Callbacks into the engine. */
@@ -53,16 +62,35 @@ public final class SegmentCleaner {
     default void admitLookup(Consumer<Runnable> lookup) {
       lookup.accept(() -> {});
     }
+
+    /** Whether clients would wait behind the cleaner's requests. */
+    @Internal
+    default boolean hasClients() {
+      return false;
+    }
+
+    /** Whether dead subtrees still count as live. */
+    @Internal
+    default boolean isReclaiming() {
+      return false;
+    }
+
+    /** Whether a flush or a checkpoint is writing the dirty index pages, or has space to. */
+    @Internal
+    default boolean mayClearDirtyPages() {
+      return false;
+    }
   }
 
   /** Entries ordered together: a segment of uncompressed blocks, or part of a denser one. */
   private static final int ORDERED_AT_ONCE = 16_384;
 
-  /** Blocks read and moved in one piece. */
-  private static final int BLOCKS_AT_ONCE = 240;
-
-  /** Limits concurrent lookups in snapshot maps, which compete with foreground reads. */
-  private static final int SEARCHES_AT_ONCE = 32;
+  /**
+   * One use of a segment.
+   *
+   * @param sequence tells whether the segment was freed and reused since
+   */
+  private record Use(int segment, long sequence) {}
 
   private final Disk disk;
   private final PayloadPool pool;
@@ -74,6 +102,9 @@ public final class SegmentCleaner {
   private final LogStream stream;
   private final Host host;
   private final Chunks chunks = new Chunks();
+
+  /** Victims that still had live data after a pass with shortcuts. */
+  private final ArrayDeque<Use> unfinished = new ArrayDeque<>();
 
   private int victim = -1;
 
@@ -88,6 +119,10 @@ public final class SegmentCleaner {
   /** If false, the victim may hold live blocks that are not in {@link #entries}. */
   private boolean allListed;
 
+  private boolean secondPass;
+  private boolean tookShortcut;
+  private boolean waitsForFlush;
+  private double lag;
   private int next;
   private int movedBlocks;
   private boolean stopped;
@@ -132,22 +167,76 @@ public final class SegmentCleaner {
     if (stopped || victim >= 0) {
       return true;
     }
-    return clean(segments.selectVictim(sequence.lsn(), urgent));
+    // Dead subtrees explain a remainder, and an exhaustive pass would search for them in vain.
+    return (!host.isReclaiming() && repeatUnfinished())
+        || clean(segments.selectVictim(sequence.lsn(), urgent), false)
+        || (urgent && repeatUnfinished());
+  }
+
+  private boolean repeatUnfinished() {
+    while (!unfinished.isEmpty()) {
+      Use use = unfinished.remove();
+      if (holdsLiveData(use.segment, use.sequence)) {
+        return clean(use.segment, true);
+      }
+    }
+    return false;
+  }
+
+  private boolean holdsLiveData(int segment, long itsSequence) {
+    return segments.sequence(segment) == itsSequence && segments.liveUnits(segment) > 0;
   }
 
   /** Starts on a nearly dead segment, if there is one and no victim is in progress. */
   void startNearlyDead() {
     if (!stopped && victim < 0) {
-      clean(segments.selectNearlyDead());
+      clean(segments.selectNearlyDead(), false);
     }
   }
 
-  private boolean clean(int segment) {
+  /** Whether a checkpoint must precede the next victim, while the dirty pages still fit. */
+  boolean needsCheckpoint() {
+    return victim < 0 && cache.isTooDirty() && !host.mayClearDirtyPages();
+  }
+
+  /** See {@link CleanerPace#besideClients}. */
+  void setLag(double next) {
+    lag = Math.clamp(next, 0, 1);
+  }
+
+  /** Whether the cleaner waits for dirty index pages to be written, and need not any more. */
+  boolean mayResume() {
+    return waitsForFlush && !stopped && !mustWaitForFlush();
+  }
+
+  void resume() {
+    if (mayResume()) {
+      waitsForFlush = false;
+      chunks.start();
+    }
+  }
+
+  /**
+   * Backpressure, which keeps the dirty pages within the space for a checkpoint. If nothing can
+   * write them, the cleaner finishes its victim, which that checkpoint can then use.
+   */
+  private boolean mustWaitForFlush() {
+    return cache.isTooDirty() && host.mayClearDirtyPages();
+  }
+
+  /** After the loss of an index page, whatever remains in a cleaned segment is released. */
+  private boolean isExhaustive() {
+    return secondPass || segments.indexPagesLost();
+  }
+
+  private boolean clean(int segment, boolean again) {
     victim = segment;
     if (victim < 0) {
       return false;
     }
     victimSequence = segments.sequence(victim);
+    secondPass = again;
+    tookShortcut = false;
     segments.excludeFromGc(victim);
     summaries.read(victim, this::summaryRead);
     return true;
@@ -173,6 +262,13 @@ public final class SegmentCleaner {
   }
 
   private void done() {
+    if (holdsLiveData(victim, victimSequence)) {
+      if (tookShortcut) {
+        unfinished.add(new Use(victim, victimSequence));
+      } else if (allListed) {
+        segments.markCleaned(victim, sequence.lsn());
+      }
+    }
     victim = -1;
     unordered = Collections.emptyIterator();
     entries = List.of();
@@ -192,29 +288,36 @@ public final class SegmentCleaner {
     }
   }
 
-  /** False if nothing is left. */
+  /** False if nothing is left, or the cleaner must wait. */
   private boolean startNextChunk() {
-    List<PlacedEntry> some = new ArrayList<>();
-    while (hasNextEntry() && some.size() < BLOCKS_AT_ONCE) {
-      PlacedEntry placed = entries.get(next++);
-      if (placed.entry().kind() == EntryKind.NODE || mayBeLiveBlock(placed)) {
-        some.add(placed);
-      }
-    }
-    if (some.isEmpty()) {
-      if (allListed && segments.sequence(victim) == victimSequence) {
-        segments.markCleaned(victim, sequence.lsn());
-      }
+    if (!holdsLiveData(victim, victimSequence) || !hasNextEntry()) {
       done();
       return false;
     }
-    new Chunk(some).load();
+    if (mustWaitForFlush()) {
+      waitsForFlush = true;
+      return false;
+    }
+    CleanerPace pace = host.hasClients() ? CleanerPace.besideClients(lag) : CleanerPace.FULL;
+    List<PlacedEntry> some = new ArrayList<>();
+    while (hasNextEntry() && some.size() < pace.blocks()) {
+      PlacedEntry placed = entries.get(next++);
+      if (placed.entry().isBlock() && !isExhaustive() && isKnownDead(placed)) {
+        tookShortcut = true;
+      } else if (placed.entry().isBlock() || placed.entry().kind() == EntryKind.NODE) {
+        some.add(placed);
+      }
+    }
+    new Chunk(some).lookUp(pace.lookups());
     return true;
   }
 
-  private boolean mayBeLiveBlock(PlacedEntry placed) {
-    LogEntry entry = placed.entry();
-    return entry.isBlock() && !(entry.fillsPage() && segments.isKnownDead(victim, placed.page()));
+  private boolean isKnownDead(PlacedEntry placed) {
+    if (!placed.entry().isPacked()) {
+      return segments.isKnownDead(victim, placed.page());
+    }
+    int units = Place.liveUnits(placed.entry().storedBytes());
+    return segments.isKnownDead(victim, placed.page(), placed.offsetBytes(), units);
   }
 
   private long place(PlacedEntry placed) {
@@ -232,56 +335,159 @@ public final class SegmentCleaner {
     }
   }
 
+  private record LiveLeaf(PlacedEntry placed, VolumeMap map) {}
+
   /** A slice of the victim's entries that is looked up, read and rewritten together. */
   private final class Chunk {
     private final List<PlacedEntry> all;
+
+    /** By position in {@link #all}, since lookups end in any order; null for the others. */
+    private final LiveBlock[] found;
+
+    /** A victim has either blocks or index pages. */
+    private final List<LiveLeaf> leaves = new ArrayList<>();
+
     private final List<Hold> holds = new ArrayList<>();
-    private final List<LiveBlock> blocks = new ArrayList<>();
-    private int outstanding = 1;
+    private List<LiveBlock> blocks = List.of();
+    private int lookedUp;
+    private int outstanding;
     private BlockReader reads;
     private int timesRead;
 
     Chunk(List<PlacedEntry> all) {
       this.all = all;
+      this.found = new LiveBlock[all.size()];
     }
 
-    void load() {
-      for (PlacedEntry placed : all) {
+    void lookUp(int workers) {
+      outstanding = workers;
+      for (int i = 0; i < workers; i++) {
+        new Lookups().start();
+      }
+    }
+
+    /** One of several workers that find the live entries. Each step loads at most one leaf. */
+    private final class Lookups extends Steps {
+      private int index;
+      private PlacedEntry placed;
+      private ReplicaContent content;
+
+      /** Null until the block was missing from a map. */
+      private SnapshotSearch search;
+
+      @Override
+      protected boolean step() {
+        VolumeMap candidate = search == null || stopped ? null : search.next();
+        if (candidate != null) {
+          findBlock(candidate);
+        } else if (stopped || lookedUp == all.size()) {
+          workerEnded();
+          return false;
+        } else {
+          takeEntry();
+        }
+        return true;
+      }
+
+      private void takeEntry() {
+        index = lookedUp++;
+        placed = all.get(index);
+        search = null;
         OpenReplica replica = host.replica(placed.entry().replica());
-        VolumeMap map = replica == null ? null : replica.content().map(placed.entry().snapshot());
-        if (map != null) {
-          outstanding++;
-          hold(map, placed);
+        content = replica == null ? null : replica.content();
+        VolumeMap map = content == null ? null : content.map(placed.entry().snapshot());
+        if (map == null) {
+          if (content != null && placed.entry().isBlock()) {
+            beginSearch(); // its snapshot was merged or has expired
+          }
+          stepped();
+        } else if (placed.entry().isBlock()) {
+          findBlock(map);
+        } else {
+          findIndexPage(map);
         }
       }
-      loaded(null);
+
+      private void beginSearch() {
+        search = new SnapshotSearch(content.snapshots(), placed.entry(), isExhaustive());
+        tookShortcut |= !isExhaustive();
+      }
+
+      private void findBlock(VolumeMap map) {
+        holdLeaf(map, placed.entry().block(), hold -> checkBlock(map, hold));
+      }
+
+      private void checkBlock(VolumeMap map, Hold hold) {
+        if (map.place(placed.entry().block()) == place(placed)) {
+          found[index] = new LiveBlock(placed, map.snapshot());
+          holds.add(hold);
+          search = null;
+        } else {
+          if (search == null) {
+            beginSearch();
+          }
+          search.notIn(map);
+          hold.release();
+        }
+        stepped();
+      }
+
+      private void findIndexPage(VolumeMap map) {
+        LogEntry entry = placed.entry();
+        long mid = entry.flag() ? entry.block() : VolumeMap.midOf(entry.block());
+        cache.holdMid(map, mid, unlessFailed(interior -> checkIndexPage(map, interior)));
+      }
+
+      /** Most stored leaves are outdated, which their interior page shows without reading them. */
+      private void checkIndexPage(VolumeMap map, Hold interior) {
+        LogEntry entry = placed.entry();
+        long word = entry.flag() ? NodeWord.NONE : map.leafWord(entry.block());
+        if (NodeWord.isNode(word) && NodeWord.pageNumber(word) == indexPageOf(placed)) {
+          leaves.add(new LiveLeaf(placed, map));
+          holds.add(interior);
+        } else {
+          rewrite(placed, map);
+          interior.release();
+        }
+        stepped();
+      }
     }
 
-    private void hold(VolumeMap map, PlacedEntry placed) {
+    private long indexPageOf(PlacedEntry placed) {
+      return segments.pageNumber(victim, placed.page()) + placed.entry().count() / PAGE_BYTES;
+    }
+
+    private void rewrite(PlacedEntry placed, VolumeMap map) {
       LogEntry entry = placed.entry();
-      if (entry.kind() != EntryKind.NODE) {
-        holdLeaf(map, entry.block());
-      } else if (entry.flag()) {
-        cache.holdMid(map, entry.block(), this::loaded);
-      } else {
-        cache.holdMid(
-            map, VolumeMap.midOf(entry.block()), hold -> holdLeafIfLive(map, placed, hold));
+      map.rewriteIfAt(
+          entry.flag(), entry.block(), indexPageOf(placed), (int) entry.count() % PAGE_BYTES);
+    }
+
+    /** They are neighbours in the victim, so a few reads load them all. */
+    private void rewriteLeaves(Runnable endTurn) {
+      cache.prefetch(
+          leaves.stream().map(LiveLeaf::map).toList(),
+          leaves.stream().mapToLong(leaf -> leaf.placed.entry().block()).toArray());
+      outstanding = leaves.size();
+      for (LiveLeaf leaf : leaves) {
+        long block = leaf.placed.entry().block() << Blocks.EXTENT_SHIFT;
+        Consumer<Hold> loaded =
+            hold -> {
+              rewrite(leaf.placed, leaf.map);
+              hold.release();
+              if (--outstanding == 0) {
+                endTurn.run();
+                finished();
+              }
+            };
+        cache.holdAtOnce(leaf.map, block, block + 1, MapCache.Need.READ, unlessFailed(loaded));
       }
     }
 
-    /** Most stored leaves are outdated, which their interior page shows without reading them. */
-    private void holdLeafIfLive(VolumeMap map, PlacedEntry placed, Hold interior) {
-      long word = interior == null ? NodeWord.NONE : map.leafWord(placed.entry().block());
-      if (NodeWord.isNode(word) && NodeWord.pageNumber(word) == indexPageOf(placed)) {
-        outstanding++;
-        holdLeaf(map, placed.entry().block() << Blocks.EXTENT_SHIFT);
-      }
-      loaded(interior);
-    }
-
-    private void holdLeaf(VolumeMap map, long block) {
+    private void holdLeaf(VolumeMap map, long block, Consumer<Hold> then) {
+      MapCache.HoldCallback held = unlessFailed(then);
       if (map.isHere(block, block + 1)) {
-        cache.holdAtOnce(map, block, block + 1, MapCache.Need.READ, this::loaded);
+        cache.holdAtOnce(map, block, block + 1, MapCache.Need.READ, held);
         return;
       }
       host.admitLookup(
@@ -293,105 +499,26 @@ public final class SegmentCleaner {
                   MapCache.Need.READ,
                   hold -> {
                     endTurn.run();
-                    loaded(hold);
+                    held.done(hold);
                   }));
     }
 
-    private long indexPageOf(PlacedEntry placed) {
-      return segments.pageNumber(victim, placed.page()) + placed.entry().count() / PAGE_BYTES;
+    private MapCache.HoldCallback unlessFailed(Consumer<Hold> then) {
+      return hold -> {
+        if (hold != null && !stopped) {
+          then.accept(hold);
+        }
+      };
     }
 
-    private void loaded(Hold hold) {
-      if (hold != null) {
-        holds.add(hold);
-      }
-      if (--outstanding == 0 && !stopped) {
-        findLive();
-      }
-    }
-
-    /** Finds the live entries. Blocks that may have passed to a snapshot need a further search. */
-    private void findLive() {
-      List<PlacedEntry> elsewhere = new ArrayList<>();
-      for (PlacedEntry placed : all) {
-        LogEntry entry = placed.entry();
-        OpenReplica replica = host.replica(entry.replica());
-        if (replica == null) {
-          continue;
-        }
-        VolumeMap map = replica.content().map(entry.snapshot());
-        if (entry.kind() == EntryKind.NODE) {
-          rewrite(placed, map);
-        } else if (map != null && map.place(entry.block()) == place(placed)) {
-          blocks.add(new LiveBlock(placed, map.snapshot()));
-        } else if (!replica.content().snapshots().candidateMaps(entry).isEmpty()) {
-          elsewhere.add(placed);
-        }
-      }
-      Iterator<PlacedEntry> left = elsewhere.iterator();
-      outstanding = SEARCHES_AT_ONCE;
-      for (int i = 0; i < SEARCHES_AT_ONCE; i++) {
-        new Search(left).start();
-      }
-    }
-
-    private void rewrite(PlacedEntry placed, VolumeMap map) {
-      LogEntry entry = placed.entry();
-      if (map != null) {
-        map.rewriteIfAt(
-            entry.flag(), entry.block(), indexPageOf(placed), (int) entry.count() % PAGE_BYTES);
-      }
-    }
-
-    /** One of several workers that look up blocks from a shared queue in the snapshot maps. */
-    private final class Search extends Steps {
-      private final Iterator<PlacedEntry> left;
-      private PlacedEntry placed;
-      private Iterator<VolumeMap> maps = Collections.emptyIterator();
-
-      Search(Iterator<PlacedEntry> left) {
-        this.left = left;
-      }
-
-      @Override
-      protected boolean step() {
-        while (!maps.hasNext() && left.hasNext()) {
-          placed = left.next();
-          OpenReplica replica = host.replica(placed.entry().replica());
-          if (replica != null) {
-            maps = replica.content().snapshots().candidateMaps(placed.entry()).iterator();
-          }
-        }
-        if (stopped || !maps.hasNext()) {
-          searched();
-          return false;
-        }
-        VolumeMap map = maps.next();
-        long block = placed.entry().block();
-        cache.holdAtOnce(map, block, block + 1, MapCache.Need.READ, hold -> checkMap(map, hold));
-        return true;
-      }
-
-      private void checkMap(VolumeMap map, Hold hold) {
-        if (hold == null) {
-          return; // the disk has failed
-        }
-        if (map.place(placed.entry().block()) == place(placed)) {
-          blocks.add(new LiveBlock(placed, map.snapshot()));
-          holds.add(hold);
-          maps = Collections.emptyIterator();
-        } else {
-          hold.release();
-        }
-        stepped();
-      }
-    }
-
-    private void searched() {
+    private void workerEnded() {
       if (--outstanding > 0 || stopped) {
         return;
       }
-      if (blocks.isEmpty()) {
+      blocks = Arrays.stream(found).filter(Objects::nonNull).toList();
+      if (!leaves.isEmpty()) {
+        host.admitLookup(this::rewriteLeaves);
+      } else if (blocks.isEmpty()) {
         finished();
       } else {
         read();

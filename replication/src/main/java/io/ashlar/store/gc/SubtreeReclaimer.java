@@ -139,8 +139,14 @@ public final class SubtreeReclaimer {
 
     @Override
     public void block(long page, int liveUnits) {
-      segments.addLive(page, -liveUnits);
+      segments.addLiveBlock(page, -liveUnits);
       releasedUnits += liveUnits;
+    }
+
+    @Override
+    public void blockAt(long place, int liveUnits) {
+      block(Place.pageNumber(place), liveUnits);
+      segments.markDead(place, liveUnits);
     }
 
     @Override

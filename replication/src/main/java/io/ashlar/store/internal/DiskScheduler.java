@@ -136,6 +136,11 @@ public final class DiskScheduler {
     clientsUntil = device.busyNanos() + CLIENT_GRACE_NANOS;
   }
 
+  /** Whether a client has used the disk recently. */
+  public boolean hasClients() {
+    return device.busyNanos() < clientsUntil;
+  }
+
   private record Job(
       IoOwner owner, long offset, int bytes, Consumer<Disk.Callback> start, Disk.Callback done) {
     int units() {
@@ -205,8 +210,7 @@ public final class DiskScheduler {
       if (inFlight == 0) {
         return true;
       }
-      boolean besideClients = device.busyNanos() < clientsUntil;
-      return besideClients ? inFlight < window.limit() / ioClass.divisor : window.isOpen();
+      return hasClients() ? inFlight < window.limit() / ioClass.divisor : window.isOpen();
     }
 
     private void start(Job job) {

@@ -78,6 +78,7 @@ public final class IndexLog {
   private PiecesDone recordDone;
   private List<CheckpointPiece> pieces = List.of();
   private boolean busy;
+  private boolean lacksSpace;
   private boolean paused;
   private boolean pumpDue;
   private boolean stopped;
@@ -105,6 +106,12 @@ public final class IndexLog {
 
   public boolean busy() {
     return busy;
+  }
+
+  /** Whether the last attempt to write index pages found no segment. */
+  @Internal
+  public boolean lacksSpace() {
+    return lacksSpace;
   }
 
   public void pause() {
@@ -187,7 +194,8 @@ public final class IndexLog {
       return;
     }
     int pages = availablePages();
-    if (pages == 0) {
+    lacksSpace = pages == 0;
+    if (lacksSpace) {
       host.spaceIsLow();
       return;
     }

@@ -76,6 +76,7 @@ public final class LogStream {
   private final ArrayDeque<Witness> witnesses = new ArrayDeque<>();
   private final ArrayDeque<LogBatch> inFlight = new ArrayDeque<>();
   private final int largeEntries;
+  private final BatchGathering gathering;
   private Optional<LogWindow> window = Optional.empty();
   private int queuedEntries;
   private boolean paused;
@@ -101,6 +102,7 @@ public final class LogStream {
     this.reserve = reserve;
     this.largeEntries = largeEntries;
     this.host = host;
+    this.gathering = new BatchGathering(timers, this::pump);
   }
 
   /** Keeps the device's queue short while several volumes use the disk. */
@@ -124,15 +126,29 @@ public final class LogStream {
 
   public void resume() {
     paused = false;
+    gathering.end();
     pump();
+  }
+
+  /** Stops waiting for more writes, because a sync suggests that a client commits. */
+  @Internal
+  public void endGathering() {
+    if (gathering.isGathering()) {
+      gathering.end();
+      pump();
+    }
   }
 
   public void submit(Append append) {
     if (append.isWitness()) {
       witnesses.add(new Witness(append, sequence.lastSegment()));
+      gathering.end();
     } else {
+      boolean first = queue.isEmpty() && witnesses.isEmpty();
       queue.add(append.replica.content().number(), append.entries.length, append);
       queuedEntries += append.entries.length;
+      int loading = append.oldPlaces == null ? append.replica.pins().waiting() : 0;
+      gathering.queued(first, queuedEntries, loading);
     }
     if (!pumpDue && mayBegin()) {
       pumpDue = true;
@@ -167,7 +183,7 @@ public final class LogStream {
   }
 
   private boolean mayBegin() {
-    if (paused || stopped || (queue.isEmpty() && witnesses.isEmpty())) {
+    if (paused || stopped || gathering.isGathering() || (queue.isEmpty() && witnesses.isEmpty())) {
       return false;
     }
     // Witness entries and closing a segment both need all earlier batches applied.

@@ -125,8 +125,7 @@ public final class SegmentWriter {
       close();
     }
     if (segment < 0) {
-      if (shared.segments.freeCount() <= reserve.segments(shared.segments)
-          || shared.segments.isNextDiscarding()) {
+      if (!shared.segments.mayOpen(reserve)) {
         return false;
       }
       segment = shared.segments.open(shared.sequence.nextSegment());

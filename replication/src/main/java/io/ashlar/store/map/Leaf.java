@@ -88,7 +88,11 @@ final class Leaf extends Node {
   }
 
   long place(int i) {
-    return Place.ofUnit(pageNumber(i), detail(i) & UNIT_MASK);
+    return placeOf(pageNumber(i), detail(i));
+  }
+
+  static long placeOf(long pageNumber, int detail) {
+    return Place.ofUnit(pageNumber, detail & UNIT_MASK);
   }
 
   int crc(int i) {

@@ -167,6 +167,24 @@ public final class MapCache {
     new PinRequest(loader, resident, map, first, first + 1, Need.ABOVE, 0, done).advance();
   }
 
+  /**
+   * Starts to load the extents' leaves with few reads, which holds then wait for. Their interior
+   * pages must be pinned.
+   */
+  @Internal
+  public void prefetch(List<VolumeMap> maps, long[] extents) {
+    Set<PageKey> missing = new LinkedHashSet<>();
+    for (int i = 0; i < extents.length; i++) {
+      VolumeMap map = maps.get(i);
+      if (map.leaf(extents[i]) == null && NodeWord.isNode(map.leafWord(extents[i]))) {
+        missing.add(new PageKey(map, true, extents[i]));
+      }
+    }
+    if (!loader.isStopped()) {
+      loader.readTogether(List.copyOf(missing));
+    }
+  }
+
   private void admitWaiting() {
     while (!waiting.isEmpty() && !dirty.tooDirty()) {
       waiting.poll().advance();
@@ -279,6 +297,12 @@ public final class MapCache {
    */
   public boolean wantsCheckpoint() {
     return dirty.wantsCheckpoint();
+  }
+
+  /** Whether so many pages are dirty that writers wait. */
+  @Internal
+  public boolean isTooDirty() {
+    return dirty.tooDirty();
   }
 
   /** Whether dirty pages should be flushed with {@link #takeToClean}. */

@@ -1,5 +1,6 @@
 package io.ashlar.store.map;
 
+import io.ashlar.model.internal.Internal;
 import java.nio.ByteBuffer;
 
 /** Verifies and traverses encoded index pages without caching them. Stateless. */
@@ -12,6 +13,12 @@ public final class NodeReader {
     /** The same on a disk of any size. */
     default void block(long pageNumber, int liveUnits) {
       block((int) pageNumber, liveUnits);
+    }
+
+    /** The same with the block's exact {@link Place}. */
+    @Internal
+    default void blockAt(long place, int liveUnits) {
+      block(Place.pageNumber(place), liveUnits);
     }
 
     void node(DeadNode child);

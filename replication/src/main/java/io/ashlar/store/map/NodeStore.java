@@ -1,5 +1,6 @@
 package io.ashlar.store.map;
 
+import io.ashlar.model.internal.Internal;
 import java.nio.ByteBuffer;
 
 /** The block map's port to the log: index page reads and space accounting. Loop thread only. */
@@ -42,6 +43,10 @@ public interface NodeStore {
   default void blockLive(long pageNumber, int units) {
     blockLive((int) pageNumber, units);
   }
+
+  /** No map holds the block at this {@link Place} any more. */
+  @Internal
+  default void blockDied(long place, int units) {}
 
   /** Accounts for an index page. */
   void nodeLive(long word, int sign);

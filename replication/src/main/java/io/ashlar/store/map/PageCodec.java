@@ -309,9 +309,9 @@ final class PageCodec {
       for (int i = 0; bytesOfBlock(kind) > 0 && i < count(from, at); i++) {
         int block = at + RUN_BYTES + i * bytesOfBlock(kind);
         int page = kind == DATA ? from.getInt(at + 4) + i : from.getInt(block + 4);
-        visitor.block(
-            Place.pageNumber(from.get(at + 3), page),
-            Leaf.unitsOf(kind == DATA ? 0 : from.getInt(block + 8)));
+        int detail = kind == DATA ? 0 : from.getInt(block + 8);
+        visitor.blockAt(
+            Leaf.placeOf(Place.pageNumber(from.get(at + 3), page), detail), Leaf.unitsOf(detail));
       }
     }
     return true;

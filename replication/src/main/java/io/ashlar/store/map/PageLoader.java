@@ -72,15 +72,19 @@ final class PageLoader {
     if (indexes.length == 1) {
       return false;
     }
-    List<PageKey> keys =
+    readTogether(
         Arrays.stream(indexes)
             .mapToObj(i -> new PageKey(mid.map, true, mid.firstExtent() + i))
-            .filter(key -> !loading.containsKey(key))
-            .toList();
-    long[] words = keys.stream().mapToLong(key -> mid.map.leafWord(key.number())).toArray();
+            .toList());
+    return true;
+  }
+
+  /** Starts to read stored leaves whose interior pages are cached, joining nearby ones. */
+  void readTogether(List<PageKey> leaves) {
+    List<PageKey> keys = leaves.stream().filter(key -> !loading.containsKey(key)).toList();
+    long[] words = keys.stream().mapToLong(key -> key.map().leafWord(key.number())).toArray();
     keys.forEach(this::begin);
     store.readNodes(words, (i, bytes) -> readDone(keys.get(i), words[i], bytes));
-    return true;
   }
 
   private void readDone(PageKey key, long word, ByteBuffer bytes) {

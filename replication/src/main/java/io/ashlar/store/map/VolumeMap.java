@@ -477,30 +477,30 @@ public final class VolumeMap {
         cache.widen(leaf);
       }
     }
-    retainInSnapshot(keeper, leaf, i, version);
+    boolean retained = retainInSnapshot(keeper, leaf, i, version);
     if (leaf.page(i) == 0) {
       mappedBlocks++;
     }
-    releaseBlock(leaf, i);
+    releaseBlock(leaf, i, retained);
     leaf.set(i, version, place, crc, seal);
     addLive(leaf, i, 1);
   }
 
-  /** Passes a block that is being replaced to the snapshot that needs it. */
-  private static void retainInSnapshot(Keeper keeper, Leaf leaf, int i, long by) {
+  /** Passes a block that is being replaced to the snapshot that needs it, if any does. */
+  private static boolean retainInSnapshot(Keeper keeper, Leaf leaf, int i, long by) {
     long block = (leaf.number() << EXTENT_SHIFT) + i;
     if (leaf.page(i) == 0 && leaf.version(i) != Version.NONE) {
       keeper.retainTombstones(block, block + 1, leaf.version(i), by);
     }
     VolumeMap other = leaf.page(i) == 0 ? null : keeper.keeperOf(leaf.version(i), by);
     if (other != null) {
-
       if (leaf.place(i) == Place.LOST) {
         other.putLost(block, leaf.mid.version(leaf.index));
       } else {
         other.put(block, leaf.version(i), leaf.place(i), leaf.crc(i), leaf.seal(i));
       }
     }
+    return other != null;
   }
 
   /**
@@ -520,9 +520,12 @@ public final class VolumeMap {
     }
   }
 
-  private void releaseBlock(Leaf leaf, int i) {
+  private void releaseBlock(Leaf leaf, int i, boolean retained) {
     if (Place.isData(leaf.place(i))) {
       addLive(leaf, i, -1);
+      if (!retained) {
+        cache.store().blockDied(leaf.place(i), leaf.liveUnits(i));
+      }
     }
   }
 
@@ -543,7 +546,7 @@ public final class VolumeMap {
     Leaf leaf = leafForWrite(block >>> EXTENT_SHIFT);
     int i = inLeaf(block);
     cache.markDirty(leaf);
-    addLive(leaf, i, -1);
+    releaseBlock(leaf, i, false);
     leaf.move(i, to);
     addLive(leaf, i, 1);
     return true;
@@ -686,11 +689,11 @@ public final class VolumeMap {
 
   /** Makes one block of a dirty leaf a tombstone, or unmapped for version 0. */
   void clear(Keeper to, Leaf leaf, int i, long version) {
-    retainInSnapshot(to, leaf, i, version);
+    boolean retained = retainInSnapshot(to, leaf, i, version);
     if (leaf.page(i) != 0) {
       mappedBlocks--;
     }
-    releaseBlock(leaf, i);
+    releaseBlock(leaf, i, retained);
     leaf.set(i, version, 0, 0);
   }
 
@@ -763,7 +766,7 @@ public final class VolumeMap {
         reclaimSubtree(true, mid.firstExtent() + i, mid.word(i));
       } else {
         for (int block = 0; block < EXTENT_BLOCKS; block++) {
-          releaseBlock(leaf, block);
+          releaseBlock(leaf, block, false);
         }
         drop((Node) leaf);
       }

@@ -72,9 +72,12 @@ final class LogReplay {
   /** Prefetches the entry's map, and the snapshot map that receives the replaced block. */
   private void addPrefetch(MapCache.Wanted wanted, LogEntry entry) {
     VolumeMap map = entry.isBlock() ? mapOf(entry) : null;
-    if (map != null) {
-      long extent = entry.block() >>> Blocks.EXTENT_SHIFT;
-      wanted.add(map, extent);
+    if (map == null) {
+      return;
+    }
+    long extent = entry.block() >>> Blocks.EXTENT_SHIFT;
+    wanted.add(map, extent);
+    if (!entry.flag()) { // a move replaces nothing
       contents
           .get(entry.replica())
           .snapshots()

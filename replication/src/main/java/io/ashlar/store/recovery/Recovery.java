@@ -50,6 +50,11 @@ import java.util.stream.Collectors;
  * thread, which has exclusive use of the disk.
  */
 public final class Recovery {
+  /** Besides the map cache, the bitmaps of dead blocks may take this fraction of its size. */
+  private static final int DEAD_PAGES_CACHE_FRACTION = 4;
+
+  private static final long DEAD_PAGES_BYTES_MIN = 1 << 20;
+
   private final Disk disk;
   private final PayloadPool pool;
   private final Superblock superblock;
@@ -94,6 +99,8 @@ public final class Recovery {
     this.segments =
         new Segments(
             superblock.segmentCount(), superblock.segmentPages(), options.regionSegmentsMax());
+    segments.trackDeadPages(
+        Math.max(DEAD_PAGES_BYTES_MIN, options.mapCacheBytes() / DEAD_PAGES_CACHE_FRACTION));
     this.nodeIo = new IndexPageIo(disk, pool, segments, new RecoveryHost());
     this.cache = new MapCache(nodeIo, options.mapCacheBytes(), options.node());
   }
@@ -295,6 +302,9 @@ public final class Recovery {
         case CheckpointRecord.OPENED -> segments.restoreIndexUnits(i, table.liveUnits()[i]);
         default -> {}
       }
+      if (table.states()[i] != CheckpointRecord.CLOSED) {
+        segments.markReplayed(i);
+      }
     }
     for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
       segments.addCheckpointPiece(piece.pageNumber(), piece.pages() * Segments.UNITS_PER_PAGE);
@@ -319,6 +329,9 @@ public final class Recovery {
     for (LogSegment one : found) {
       if (segments.state(one.segment()) == Segments.State.FREE) {
         segments.restoreUsed(one.segment(), one.sequence(), 0, record.lsn());
+        if (segments.liveUnits(one.segment()) == 0 && isIndexOnly(one.entries())) {
+          segments.markAbandoned(one.segment());
+        }
       }
     }
     for (int segment = 0; segment < segments.count(); segment++) {
@@ -330,6 +343,12 @@ public final class Recovery {
       }
     }
     return found;
+  }
+
+  /** A segment belongs to one stream, which the entry after its first batch mark shows. */
+  private static boolean isIndexOnly(List<LogEntry> entries) {
+    EntryKind first = entries.size() < 2 ? EntryKind.BATCH : entries.get(1).kind();
+    return first == EntryKind.NODE || first == EntryKind.CHECKPOINT;
   }
 
   /** Empties the segments behind a hole. Their summaries then keep them empty. */

@@ -32,6 +32,11 @@ final class OperationSequencer {
     return slot;
   }
 
+  /** Excludes the operation that is running. */
+  int waiting() {
+    return queue.size() - (draining ? 1 : 0);
+  }
+
   private void drain() {
     if (draining) {
       return;

@@ -19,6 +19,7 @@ import io.ashlar.store.map.Place;
 import io.ashlar.store.map.VolumeMap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The state machine that the log drives: a replica's block maps, metadata and progress as of the
@@ -86,14 +87,30 @@ public final class ReplicaContent {
    * which is rare when the entry names the right map.
    */
   public VolumeMap owningMap(LogEntry entry, long place) {
-    for (VolumeMap each : candidateMaps(entry)) {
-      each.loadNow(entry.block(), entry.block() + 1);
-      // The segment may have been reused for a newer version at the same location.
-      if (each.place(entry.block()) == place && each.version(entry.block()) == entry.version()) {
-        return each;
+    // The segment may have been reused for a newer version at the same location.
+    return findMap(
+        entry,
+        each ->
+            each.place(entry.block()) == place && each.version(entry.block()) == entry.version());
+  }
+
+  /** The first of the {@link #candidateMaps} that passes the test once its leaf is cached. */
+  private VolumeMap findMap(LogEntry entry, Predicate<VolumeMap> test) {
+    VolumeMap its = map(entry.snapshot());
+    if (its != null && passes(its, entry, test)) {
+      return its;
+    }
+    for (SnapshotChain.Layer layer : snapshots.candidates(entry, false)) {
+      if (passes(layer.map, entry, test)) {
+        return layer.map;
       }
     }
     return null;
+  }
+
+  private static boolean passes(VolumeMap map, LogEntry entry, Predicate<VolumeMap> test) {
+    map.loadNow(entry.block(), entry.block() + 1);
+    return test.test(map);
   }
 
   /** The last metadata in the log; null before the first. */
@@ -182,12 +199,7 @@ public final class ReplicaContent {
         map.move(entry.block(), entry.from(), place);
       }
     } else if (moved) {
-      for (VolumeMap each : candidateMaps(entry)) {
-        each.loadNow(entry.block(), entry.block() + 1);
-        if (each.moveVersion(entry.block(), entry.version(), place)) {
-          return;
-        }
-      }
+      var _ = findMap(entry, each -> each.moveVersion(entry.block(), entry.version(), place));
     } else {
       apply(entry, place);
     }

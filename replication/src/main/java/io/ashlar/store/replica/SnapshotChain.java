@@ -3,6 +3,7 @@ package io.ashlar.store.replica;
 import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.map.Keeper;
 import io.ashlar.store.map.MapCache;
@@ -12,6 +13,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -46,6 +48,7 @@ public final class SnapshotChain implements Keeper {
   private final int replica;
   private final TreeMap<Integer, Layer> all = new TreeMap<>();
   private final Map<Integer, Layer> byTag = new HashMap<>();
+  private int highestNumber;
   private boolean keepsTombstones;
 
   SnapshotChain(MapCache cache, int replica) {
@@ -101,6 +104,7 @@ public final class SnapshotChain implements Keeper {
         };
     Layer layer = new Layer(snapshot, new VolumeMap(cache, replica, number, older));
     all.put(number, layer);
+    highestNumber = Math.max(highestNumber, number);
     byTag.put(Address.tag(number), layer);
     // While the map is empty, its count is complete without a scan.
     var _ = layer.map.nextUncounted(sharedUpTo(layer));
@@ -208,16 +212,31 @@ public final class SnapshotChain implements Keeper {
    * volume to snapshots, and from snapshots to older ones.
    */
   public List<VolumeMap> candidateMaps(LogEntry entry) {
-    List<VolumeMap> maps = new ArrayList<>();
-    // The tag of a snapshot that is gone does not tell which ones are older.
+    return new ArrayList<>(candidates(entry, true).stream().map(layer -> layer.map).toList());
+  }
+
+  /**
+   * The snapshots of {@link #candidateMaps}.
+   *
+   * @param exhaustive if false, the tag of a snapshot that is gone is taken for its number while
+   *     numbers have not outgrown tags. That is exact if the snapshot has existed since the start
+   */
+  @Internal
+  public List<Layer> candidates(LogEntry entry, boolean exhaustive) {
+    List<Layer> layers = new ArrayList<>();
     Layer own = get(entry.snapshot());
-    var older = own == null ? all : all.headMap(own.snapshot.number(), false);
+    NavigableMap<Integer, Layer> older = all;
+    if (own != null) {
+      older = all.headMap(own.snapshot.number(), false);
+    } else if (entry.snapshot() != 0 && !exhaustive && highestNumber <= Address.TAG_MAX) {
+      older = all.headMap(entry.snapshot(), false);
+    }
     for (Layer layer : older.descendingMap().values()) {
       if (layer.snapshot.version() >= entry.version()) {
-        maps.add(layer.map);
+        layers.add(layer);
       }
     }
-    return maps;
+    return layers;
   }
 
   /**

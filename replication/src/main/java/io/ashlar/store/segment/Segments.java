@@ -8,6 +8,7 @@ import io.ashlar.store.format.Format;
 import io.ashlar.store.format.SegmentSummary;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.Place;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,6 +45,17 @@ public final class Segments {
   private static final double USED_MAX_GREEDY = 0.95;
   private static final double USED_MAX_NEARLY_DEAD = 0.1;
 
+  /**
+   * Most index pages are soon replaced, and cleaning reads each live one on its own. So index
+   * segments are left to die, while they have less than a share of all dead space.
+   */
+  private static final double USED_MAX_INDEX = 0.01;
+
+  private static final double INDEX_DEAD_SHARE_MAX = 0.25;
+
+  /** Holds the index pages that cleaning one segment of compressed blocks can dirty. */
+  private static final int CLEANING_SEGMENTS = 8;
+
   /** From this count on, the segments that capacity excludes can hold a larger reserve. */
   private static final int LARGE_COUNT = 1024;
 
@@ -70,8 +82,20 @@ public final class Segments {
   /** Segments that were free at the start. Whether they were discarded is not stored. */
   private final BitSet inherited = new BitSet();
 
+  /** Segments of the index log. After a start, each is known once one of its pages has died. */
+  private final BitSet holdsIndex = new BitSet();
+
+  /** Includes every empty segment that a recovery from the durable checkpoint needs. */
+  private final BitSet neededByRecovery = new BitSet();
+
+  /** Segments in which an earlier process wrote only index pages that no checkpoint references. */
+  private final BitSet abandoned = new BitSet();
+
   private DeadPages deadPages;
+  private boolean lastVictimHeldIndex;
+  private int heldForCheckpoint;
   private int discarding = -1;
+  private int scratch = -1;
   private int indexSegments;
   private long liveTotal;
   private long checkpointUnits;
@@ -87,7 +111,7 @@ public final class Segments {
   public Segments(int count, int segmentPages, int regionSegmentsMax) {
     this.regionSegments = Math.min(regionSegmentsMax, Format.segmentCountMax(segmentPages));
     this.segmentPages = segmentPages;
-    deadPages = new DeadPages(segmentPages, 0);
+    deadPages = new DeadPages(count, segmentPages, 0);
     states = new State[count];
     Arrays.fill(states, State.FREE);
     sequences = new long[count];
@@ -141,6 +165,44 @@ public final class Segments {
 
   public void releaseIndexReserve() {
     indexSegments = 0;
+  }
+
+  /** The segments that clients leave for the cleaner's index pages, besides the fixed reserve. */
+  int cleaningSegments() {
+    return isLarge() ? CLEANING_SEGMENTS : 0;
+  }
+
+  /** The segments that a checkpoint needs at most for these index pages and its record. */
+  @Internal
+  public int neededForCheckpoint(long indexBytes) {
+    long units = (indexBytes / NodeWord.UNIT_BYTES + checkpointUnits) / 8 * 9;
+    return (int) (units / payloadUnits()) + 1;
+  }
+
+  /** Keeps all other writers from the last free segments, until this is called with 0. */
+  @Internal
+  public void holdForCheckpoint(int count) {
+    heldForCheckpoint = count;
+  }
+
+  /** Whether a writer that must leave this reserve may open a segment. */
+  @Internal
+  public boolean mayOpen(SegmentReserve reserve) {
+    int held = reserve == SegmentReserve.CHECKPOINT ? 0 : heldForCheckpoint;
+    return free.size() > Math.max(held, reserve.segments(this))
+        && !isNextDiscarding()
+        && free.peek() != scratch;
+  }
+
+  /** Keeps writers from this free segment until {@link #endScratch}, as a discard does (I34). */
+  @Internal
+  public void beginScratch(int segment) {
+    scratch = segment;
+  }
+
+  @Internal
+  public void endScratch() {
+    scratch = -1;
   }
 
   /** The size of the durable checkpoint record. */
@@ -231,6 +293,34 @@ public final class Segments {
     liveTotal += units;
   }
 
+  /** Notes during recovery that the durable checkpoint does not cover all of this segment. */
+  @Internal
+  public void markReplayed(int segment) {
+    neededByRecovery.set(segment);
+  }
+
+  /** Notes during recovery that the segment has only index pages, which a replay can do without. */
+  @Internal
+  public void markAbandoned(int segment) {
+    abandoned.set(segment);
+    neededByRecovery.clear(segment);
+  }
+
+  @Internal
+  public boolean isAbandoned(int segment) {
+    return abandoned.get(segment);
+  }
+
+  /**
+   * A checkpoint that covers all of this closed segment has become durable.
+   *
+   * @param units what it counts as live there
+   */
+  @Internal
+  public void markCheckpointed(int segment, int units) {
+    neededByRecovery.set(segment, holdsIndex.get(segment) && units > 0);
+  }
+
   /** Sets the free list at the end of recovery. */
   public void restoreFree(List<Integer> segments) {
     for (int segment : segments) {
@@ -251,6 +341,9 @@ public final class Segments {
     inherited.clear(segment);
     states[segment] = State.OPEN;
     sequences[segment] = sequence;
+    holdsIndex.clear(segment);
+    abandoned.clear(segment);
+    neededByRecovery.set(segment);
     excluded[segment] = false;
     cleanedAt[segment] = -1;
     return segment;
@@ -274,6 +367,7 @@ public final class Segments {
   /** Excludes the segment from victim selection until it is reused. */
   public void excludeFromGc(int segment) {
     excluded[segment] = true;
+    lastVictimHeldIndex = holdsIndex.get(segment);
   }
 
   /** All live content has moved, or will with the next checkpoint. */
@@ -320,6 +414,24 @@ public final class Segments {
     }
   }
 
+  /**
+   * Frees empty segments before their checkpoint, for that checkpoint alone (I19). Recovery needs
+   * none of them, and the log that emptied them must be durable.
+   */
+  @Internal
+  public List<Integer> releaseEarly(int countMax) {
+    List<Integer> early = releasableEarly().stream().limit(countMax).toList();
+    release(early);
+    early.forEach(freed::clear); // the checkpoint would wait for their discard
+    return early;
+  }
+
+  /** The segments that {@link #releaseEarly} can free. */
+  @Internal
+  public List<Integer> releasableEarly() {
+    return empty().stream().filter(segment -> !neededByRecovery.get(segment)).toList();
+  }
+
   /** Whether a segment that this process has freed awaits its discard. */
   public boolean hasFreedToDiscard() {
     return !freed.isEmpty();
@@ -363,35 +475,73 @@ public final class Segments {
     addLive(Place.pageNumber(0, place), units);
   }
 
+  /** Accounts for an index page. */
   public void addLive(long place, int units) {
-    addUnits(segmentOf(place), units);
+    addIndexUnits(segmentOf(place), units);
     liveTotal += units;
   }
 
-  /** Like {@link #addLive}, for a block that a map gains or loses. */
+  /** Accounts for a block that a map gains or loses. */
   @Internal
   public void addLiveBlock(long pageNumber, int units) {
-    int segment = segmentOf(pageNumber);
-    addUnits(segment, units);
+    addUnits(segmentOf(pageNumber), units);
     liveTotal += units;
-    if (Math.abs(units) == UNITS_PER_PAGE && states[segment] != State.OPEN) {
-      deadPages.flip(segment, pageOf((int) pageNumber));
-    }
   }
 
-  /** Call after the replay, which also adds blocks to full segments. */
+  /** Limits the off-heap memory for {@link #markDead}, and forgets all marks. */
   @Internal
   public void trackDeadPages(long bytesMax) {
-    deadPages = new DeadPages(segmentPages, bytesMax);
+    deadPages = new DeadPages(count(), segmentPages, bytesMax);
   }
 
-  /**
-   * Whether the block that fills this page is known to be dead. After the loss of an index page,
-   * cleaning must not skip anything, because it then releases what is left.
-   */
+  /** Notes that no map holds the block at this {@link Place} any more. */
+  @Internal
+  public void markDead(long place, int units) {
+    long page = Place.pageNumber(place);
+    deadPages.add(segmentOf(page), pageOf((int) page), Place.offsetBytes(place), units);
+  }
+
+  /** Whether the block that fills this page is known to be dead. */
   @Internal
   public boolean isKnownDead(int segment, int page) {
-    return !indexPagesLost && deadPages.contains(segment, page);
+    return isKnownDead(segment, page, 0, UNITS_PER_PAGE);
+  }
+
+  /** The same for a block of any size. */
+  @Internal
+  public boolean isKnownDead(int segment, int page, int offsetBytes, int units) {
+    return deadPages.contains(segment, page, offsetBytes, units);
+  }
+
+  @Internal
+  public boolean hasDeadMarks(int segment) {
+    return deadPages.quarters(segment) != 0;
+  }
+
+  /** The most that {@link #saveDeadMarks} appends. */
+  @Internal
+  public int deadMarkBytesMax() {
+    return deadPages.savedBytesMax();
+  }
+
+  /** Appends a byte with a bit for each quarter of a page, and a bitmap for each that is set. */
+  @Internal
+  public void saveDeadMarks(int segment, ByteBuffer into) {
+    deadPages.save(segment, into);
+  }
+
+  /** Consumes saved marks, and adds them unless the segment has been freed since. */
+  @Internal
+  public void restoreDeadMarks(int segment, long sequence, ByteBuffer from) {
+    boolean current =
+        segment < count() && states[segment] == State.CLOSED && sequences[segment] == sequence;
+    deadPages.restore(segment, current, from);
+  }
+
+  private void addIndexUnits(int segment, int units) {
+    holdsIndex.set(segment);
+    neededByRecovery.set(segment);
+    addUnits(segment, units);
   }
 
   private void addUnits(int segment, int units) {
@@ -407,7 +557,7 @@ public final class Segments {
   }
 
   public void addCheckpointPiece(long place, int units) {
-    addUnits(segmentOf(place), units);
+    addIndexUnits(segmentOf(place), units);
   }
 
   /** Records the size of the durable checkpoint record, which predicts that of the next one. */
@@ -458,23 +608,44 @@ public final class Segments {
    * @return -1 if no segment is worth cleaning
    */
   public int selectVictim(long lsn, boolean greedy) {
-    return selectVictim(lsn, greedy, greedy ? USED_MAX_GREEDY : USED_MAX);
+    double usedMax = greedy ? USED_MAX_GREEDY : USED_MAX;
+    // Rewriting leaves also rewrites their parents, so index victims alone may never gain space.
+    boolean preferData = lastVictimHeldIndex || mayLeaveIndexToDie();
+    int victim = preferData ? selectVictim(lsn, greedy, usedMax, USED_MAX_INDEX) : -1;
+    return victim >= 0 ? victim : selectVictim(lsn, greedy, usedMax, usedMax);
+  }
+
+  private boolean isCandidate(int segment) {
+    return states[segment] == State.CLOSED && !excluded[segment] && liveUnits[segment] > 0;
+  }
+
+  private boolean mayLeaveIndexToDie() {
+    long dead = 0;
+    long deadIndex = 0;
+    int payload = payloadUnits();
+    for (int i = 0; i < states.length; i++) {
+      if (isCandidate(i)) {
+        int units = Math.max(0, payload - liveUnits[i]);
+        dead += units;
+        deadIndex += holdsIndex.get(i) ? units : 0;
+      }
+    }
+    return deadIndex < INDEX_DEAD_SHARE_MAX * dead;
   }
 
   /** The emptiest segment that costs almost nothing to clean, or -1. */
   public int selectNearlyDead() {
-    return selectVictim(0, true, USED_MAX_NEARLY_DEAD);
+    return selectVictim(0, true, USED_MAX_NEARLY_DEAD, USED_MAX_NEARLY_DEAD);
   }
 
-  private int selectVictim(long lsn, boolean greedy, double usedMax) {
+  private int selectVictim(long lsn, boolean greedy, double usedMax, double indexUsedMax) {
     int best = -1;
     double bestScore = 0;
     for (int i = 0; i < states.length; i++) {
-      boolean candidate = states[i] == State.CLOSED && !excluded[i] && liveUnits[i] > 0;
       double used = (double) liveUnits[i] / payloadUnits();
       double age = greedy ? 1 : 1 + lsn - closedAt[i];
-      double score = candidate ? (1 - used) * age / (1 + used) : 0;
-      if (score > bestScore && used < usedMax) {
+      double score = isCandidate(i) ? (1 - used) * age / (1 + used) : 0;
+      if (score > bestScore && used < (holdsIndex.get(i) ? indexUsedMax : usedMax)) {
         best = i;
         bestScore = score;
       }
