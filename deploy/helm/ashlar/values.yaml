@@ -144,7 +144,7 @@ node:
   # "ashlar status" reports a node that needs more.
   heap: auto
   # Memory for block maps, at most twice the heap. It fills with 4 MiB for each GiB in active use, so raise the memory request
-  # with it. auto is 1/32 of the machine's memory, or less under a memory limit.
+  # with it. auto is 1/16 of the machine's memory, or less under a memory limit.
   mapCache: auto
   # On a saturated node, all its volumes share the requested CPU. For full speed there, request a core for each data loop.
   resources:

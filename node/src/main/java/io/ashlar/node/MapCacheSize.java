@@ -11,7 +11,7 @@ import io.ashlar.node.pool.DiskSettings;
 final class MapCacheSize {
   private static final long MIB = 1 << 20;
   private static final long AUTO_BYTES_MIN = 64 * MIB;
-  private static final int MACHINE_FRACTION = 32;
+  private static final int MACHINE_FRACTION = 16;
 
   /** A larger cache lengthens full collections, which pause all I/O. */
   private static final long AUTO_BYTES_MAX = 4096 * MIB;
