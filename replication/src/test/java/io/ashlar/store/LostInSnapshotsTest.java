@@ -6,6 +6,7 @@ import io.ashlar.block.BlockKind;
 import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
 import io.ashlar.runtime.SnapshotBlocks;
+import io.ashlar.store.map.VolumeMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,5 +67,24 @@ final class LostInSnapshotsTest {
         page -> changed.addAll(page.orElseThrow().ranges()));
     fixture.settle();
     assertThat(changed).containsExactly(new SnapshotBlocks.Range(0, 64));
+  }
+
+  @Test
+  void aTrimPassesALostInteriorPageToTheSnapshot() {
+    StoreFixture store = new StoreFixture(1, 24).format().open();
+    store.write(store.create("v"), 0, 10);
+    store.store.checkpoint();
+    store.settle();
+    long page = StoreProbe.midOffset(store.replica("v"), 0).orElseThrow();
+    store.reopen();
+    store.medium.flipBit(page + 20, 0);
+    assertThat(store.read(store.replica("v"), 0, 1).kinds()).containsExactly(BlockKind.CORRUPT);
+    store.keepSnapshots(store.replica("v"), List.of(new Snapshot(1, 20)));
+    store.store.checkpoint();
+    store.reopen();
+
+    store.trim(store.replica("v"), 0, VolumeMap.EXTENTS_IN_NODE * 64L, 30);
+    assertThat(store.read(store.replica("v"), Address.of(1, 0), 1).kinds())
+        .containsExactly(BlockKind.CORRUPT);
   }
 }

@@ -62,10 +62,15 @@ record RangeAssignment(VolumeMap map, MapCache cache, Keeper keeper, long versio
         version == 0
             ? word == NodeWord.NONE || (word == NodeWord.TOMBSTONES && map.snapshot() != 0)
             : version >= map.midVersion(firstExtent);
-    return fits && !mustDescend(keeper, word);
+    return fits && !mustDescendIntoMid(keeper, word);
   }
 
-  /** Whether a snapshot may need something below this reference. */
+  /** A stored interior page may list lost leaves, which its count of blocks does not show. */
+  static boolean mustDescendIntoMid(Keeper keeper, long word) {
+    return !keeper.isEmpty() && (NodeWord.isNode(word) || word == NodeWord.LOST);
+  }
+
+  /** Whether a snapshot may need something in this leaf. */
   static boolean mustDescend(Keeper keeper, long word) {
     boolean retained =
         NodeWord.isNode(word) && (NodeWord.mappedBlocks(word) > 0 || keeper.keepsTombstones());

@@ -675,7 +675,7 @@ public final class VolumeMap {
   /** Whether snapshots may need blocks under this extent's interior page. */
   public boolean mayBeKept(long extent) {
     return !keeper.isEmpty()
-        && (mid(extent) != null || RangeAssignment.mustDescend(keeper, midWord(extent)));
+        && (mid(extent) != null || RangeAssignment.mustDescendIntoMid(keeper, midWord(extent)));
   }
 
   void reclaimSubtree(boolean leaf, long number, long word) {
