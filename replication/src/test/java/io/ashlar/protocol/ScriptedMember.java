@@ -176,7 +176,7 @@ final class ScriptedMember {
     }
   }
 
-  private Message answerTo(Message message) {
+  Message answerTo(Message message) {
     long request = message.request();
     return switch (message) {
       case Hello hello -> new Welcome(request, promise, 1, clean, true, attempt, highest, 0);

@@ -2,6 +2,7 @@ package io.ashlar.protocol.io;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Range locks on blocks: at most one write per block is in flight (I10). Loop thread only. */
 final class BlockLocks {
@@ -24,6 +25,10 @@ final class BlockLocks {
   WriteOp holder(long block) {
     Map.Entry<Long, WriteOp> before = held.floorEntry(block);
     return before != null && before.getValue().endBlock() > block ? before.getValue() : null;
+  }
+
+  void forEachHolder(Consumer<WriteOp> action) {
+    held.values().forEach(action);
   }
 
   void clear() {

@@ -32,6 +32,9 @@ public final class RequestDispatcher {
   /** Parts are pipelined: members store the first half of a MiB while the second arrives. */
   private static final int PART_BLOCKS_MAX = 128;
 
+  /** A local read has no transfer to overlap, and one part needs no copy to reassemble it. */
+  private static final int LOCAL_READ_BLOCKS_MAX = 256;
+
   private final CoordinatorContext context;
   private final CoordinatorEffects effects;
   private final PayloadPool pool;
@@ -41,6 +44,7 @@ public final class RequestDispatcher {
   private WritePipeline writes;
   private ReadPath reads;
   private FlushPath flushes;
+  private KnownHoles holes;
 
   private long sessions;
   private final Map<Long, Integer> unfinished = new HashMap<>();
@@ -81,6 +85,7 @@ public final class RequestDispatcher {
     writes = theWrites;
     reads = theReads;
     flushes = theFlushes;
+    holes = new KnownHoles(context, theWrites, trims);
   }
 
   public boolean idle() {
@@ -208,12 +213,17 @@ public final class RequestDispatcher {
     long first = offset / BLOCK_BYTES;
     long end = (offset + length + BLOCK_BYTES - 1) / BLOCK_BYTES;
     Assembly assembly = new Assembly(client, offset, length);
-    int parts = (int) ((end - first + PART_BLOCKS_MAX - 1) / PART_BLOCKS_MAX);
-    client.partsAdded(parts);
-    for (long from = first; from < end; from += PART_BLOCKS_MAX) {
-      int count = (int) Math.min(PART_BLOCKS_MAX, end - from);
+    int partBlocks = readsLocally() ? LOCAL_READ_BLOCKS_MAX : PART_BLOCKS_MAX;
+    client.partsAdded((int) Math.ceilDiv(end - first, partBlocks));
+    for (long from = first; from < end; from += partBlocks) {
+      int count = (int) Math.min(partBlocks, end - from);
       reads.read(from, count, assembly);
     }
+  }
+
+  private boolean readsLocally() {
+    int local = context.members().localSlot();
+    return local >= 0 && (context.sets().readableMask() & 1L << local) != 0;
   }
 
   /** Reassembles the parts of a read. */
@@ -322,6 +332,7 @@ public final class RequestDispatcher {
   private void submitAll(ClientRequest client, List<WriteOp> ops) {
     client.partsAdded(ops.size());
     for (WriteOp op : ops) {
+      holes.touched(op);
       if (op.isRange()) {
         trims.add(op);
         submitTrims();
@@ -380,7 +391,9 @@ public final class RequestDispatcher {
       last = (end + BLOCK_BYTES - 1) / BLOCK_BYTES;
     }
     List<WriteOp> ops = new ArrayList<>();
-    if (last > first) {
+    // With FUA, the trim that made the hole may still need a sync.
+    if (last > first && (client.request.fua() || !holes.covers(first, last))) {
+      holes.lookAhead(first, last);
       ops.add(new WriteOp(client, first, last - first));
     }
     if (client.request.kind() == Kind.ZERO) {

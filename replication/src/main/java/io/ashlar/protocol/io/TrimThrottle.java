@@ -3,6 +3,7 @@ package io.ashlar.protocol.io;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -39,6 +40,10 @@ final class TrimThrottle {
     }
     blocksInPipeline += next.blocks;
     return next;
+  }
+
+  void forEachWaiting(Consumer<WriteOp> action) {
+    waiting.forEach(action);
   }
 
   boolean isEmpty() {

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Synchronous replication of writes: locks the blocks, assigns versions in order, and sends to all
@@ -145,6 +146,11 @@ public final class WritePipeline {
     WriteOp holder = locks.holder(block);
     boolean its = holder != null && holder.issued() && holder.versionOf(block) == version;
     return its ? holder : null;
+  }
+
+  void forEachUnacknowledged(Consumer<WriteOp> action) {
+    queued.forEach(action);
+    locks.forEachHolder(action);
   }
 
   public void submit(WriteOp op) {
