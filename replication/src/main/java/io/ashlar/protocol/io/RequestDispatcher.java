@@ -9,6 +9,7 @@ import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.state.CoordinatorContext;
 import io.ashlar.seal.ShrunkBlocks;
@@ -213,7 +214,7 @@ public final class RequestDispatcher {
     long first = offset / BLOCK_BYTES;
     long end = (offset + length + BLOCK_BYTES - 1) / BLOCK_BYTES;
     Assembly assembly = new Assembly(client, offset, length);
-    int partBlocks = readsLocally() ? LOCAL_READ_BLOCKS_MAX : PART_BLOCKS_MAX;
+    int partBlocks = mayReadLargeParts() ? LOCAL_READ_BLOCKS_MAX : PART_BLOCKS_MAX;
     client.partsAdded((int) Math.ceilDiv(end - first, partBlocks));
     for (long from = first; from < end; from += partBlocks) {
       int count = (int) Math.min(partBlocks, end - from);
@@ -221,9 +222,12 @@ public final class RequestDispatcher {
     }
   }
 
-  private boolean readsLocally() {
+  /** Without probes, a scattered MiB could take a hard disk longer than the member timeout. */
+  private boolean mayReadLargeParts() {
     int local = context.members().localSlot();
-    return local >= 0 && (context.sets().readableMask() & 1L << local) != 0;
+    return local >= 0
+        && (context.sets().readableMask() & 1L << local) != 0
+        && context.members().allSupport(Feature.REPLICA_PROBES.level());
   }
 
   /** Reassembles the parts of a read. */

@@ -610,8 +610,11 @@ public final class Segments {
   public int selectVictim(long lsn, boolean greedy) {
     double usedMax = greedy ? USED_MAX_GREEDY : USED_MAX;
     // Rewriting leaves also rewrites their parents, so index victims alone may never gain space.
-    boolean preferData = lastVictimHeldIndex || mayLeaveIndexToDie();
-    int victim = preferData ? selectVictim(lsn, greedy, usedMax, USED_MAX_INDEX) : -1;
+    // But only they need no segment for moves, so with few left, all compete.
+    boolean preferData =
+        free.size() > SegmentReserve.GC.segments(this) + 1
+            && (lastVictimHeldIndex || mayLeaveIndexToDie());
+    int victim = preferData ? selectVictim(lsn, greedy, USED_MAX, USED_MAX_INDEX) : -1;
     return victim >= 0 ? victim : selectVictim(lsn, greedy, usedMax, usedMax);
   }
 
