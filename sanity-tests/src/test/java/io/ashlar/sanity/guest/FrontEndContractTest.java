@@ -235,6 +235,34 @@ final class FrontEndContractTest {
     assertThat(node.metrics()).contains("\nashlar_node_device_renewals_total 0");
   }
 
+  /** Beyond its allowance of dirty pages, the kernel throttles every writer of the machine. */
+  @Test
+  void aStalledVolumeLeavesDirtyPagesToOtherWriters() throws Exception {
+    try (GuestVolume stalled = volume(BLOCK, 1024)) {
+      stalled.run("dd if=/dev/zero of=$1 bs=1M count=32 conv=fsync"); // earns it a share
+      String percent =
+          guest.run(
+              """
+              pages() { echo $(($(sed -nE "s/^nr_($1) //p" /proc/vmstat | paste -sd+))); }
+              sync
+              kill -STOP $2
+              trap 'kill -CONT $2; kill $!; wait' EXIT
+              dd if=/dev/zero of=$1 bs=1M status=none &
+              sleep 5
+              dirty=0
+              until (($(pages 'dirty|writeback') - dirty < 64)); do
+                dirty=$(pages 'dirty|writeback')
+                sleep 2
+              done
+              echo $((100 * dirty / $(pages dirty_threshold)))
+              """,
+              stalled.path(),
+              node.daemonPid());
+      say("A stalled volume has " + percent + "% of the dirty pages that the machine allows");
+      assertThat(Integer.parseInt(percent)).isLessThan(BEFORE_6_9 ? 100 : 25);
+    }
+  }
+
   @Test
   void readAheadBoundsWhatAPageFaultReads() throws Exception {
     Map<String, String> small = Map.of("ashlar.io/read-ahead", "128Ki");

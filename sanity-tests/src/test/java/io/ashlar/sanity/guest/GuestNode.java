@@ -16,6 +16,9 @@ import java.util.List;
  * is at {@link DevCluster#socket}.
  */
 public final class GuestNode implements AutoCloseable {
+  /** A folder of the cluster that its guests see, if it exists when they boot. */
+  static final String PROGRAMS = "programs";
+
   private static final long INSTALL_SECONDS = 600;
   private static final String DAEMON = "$(pgrep -of '^[^ ]*/java .*NodeMain')";
 
@@ -23,6 +26,7 @@ public final class GuestNode implements AutoCloseable {
   private final String name;
   private final Guest guest;
   private Path home;
+  private String javaOptions = "";
 
   /** Gets the logs; null if there is none, or the machine is off. */
   private TestCluster owner;
@@ -67,6 +71,9 @@ public final class GuestNode implements AutoCloseable {
     if (Files.exists(cluster.folder("nfs"))) {
       shared.add(cluster.folder("nfs").toRealPath().getParent());
     }
+    if (Files.exists(cluster.folder(PROGRAMS))) {
+      shared.add(cluster.folder(PROGRAMS));
+    }
     return new GuestNode(
         cluster, name, home, Guest.boot(cluster, name, image, shared, kernelArguments, hardware));
   }
@@ -93,6 +100,12 @@ public final class GuestNode implements AutoCloseable {
 
   public Guest guest() {
     return guest;
+  }
+
+  /** For the node daemons that start afterwards. */
+  GuestNode withJavaOptions(String options) {
+    javaOptions = options;
+    return this;
   }
 
   /** Starts the device holder and the node daemon, with further flags. */
@@ -142,7 +155,7 @@ public final class GuestNode implements AutoCloseable {
     guest.run(
         """
         echo RESTART >>/run/node.log
-        export JAVA_TOOL_OPTIONS=-XX:CompileThresholdScaling=5 # compiling is slow under emulation
+        export JAVA_TOOL_OPTIONS="-XX:CompileThresholdScaling=5 $6" # compiling is slow under emulation
         export ASHLAR_TIER=1 ASHLAR_CACHE_DIR=$1/cache ASHLAR_RECORD_AFTER=1d
         unshare --pid --fork --mount-proc --propagation shared "$1/launch" node --plain-text \
         --node-id $2 --topology topology.ashlar.io/node=$2 --controller 10.77.0.100:7431 \
@@ -154,7 +167,8 @@ public final class GuestNode implements AutoCloseable {
         name,
         guest.address(),
         cluster.socket(name),
-        flags);
+        flags,
+        javaOptions);
     awaitReady();
   }
 

@@ -16,10 +16,10 @@ import java.util.Map;
 /** A volume that is published in a guest. Closing unpublishes and deletes it. */
 final class GuestVolume implements AutoCloseable {
   private final TestCluster cluster;
-  private final Guest guest;
-  private final String node;
   private final String use;
   private final CsiVolume volume;
+  private Guest guest;
+  private String node;
 
   GuestVolume(
       TestCluster cluster,
@@ -73,6 +73,15 @@ final class GuestVolume implements AutoCloseable {
   void publish() throws IOException, InterruptedException {
     volume.attach(node);
     volume.mount(node);
+  }
+
+  /** Fences the node that has it, and publishes it on another. */
+  void failOverTo(Guest nextGuest, String nextNode) throws IOException, InterruptedException {
+    volume.detach(node);
+    guest = nextGuest;
+    node = nextNode;
+    guest.run("mkdir -p $1", path().resolveSibling("staging"));
+    publish();
   }
 
   void publishReadOnly() throws IOException, InterruptedException {

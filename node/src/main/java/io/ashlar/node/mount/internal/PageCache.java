@@ -14,6 +14,9 @@ public final class PageCache {
   /** The largest request, so that a buffered scan needs few round trips. */
   private static final int DEFAULT_READ_AHEAD_BYTES = 1 << 20;
 
+  /** Of the dirty pages that the machine or a pod may have. A stalled volume writes none back. */
+  private static final int DIRTY_PERCENT_MAX = 10;
+
   private PageCache() {}
 
   /**
@@ -24,6 +27,11 @@ public final class PageCache {
     try {
       Path bdi = Path.of("/sys/class/bdi", DeviceNodes.numberOf(node).toString());
       Files.writeString(bdi.resolve("read_ahead_kb"), Integer.toString(readAhead >> 10));
+      Files.writeString(bdi.resolve("max_ratio"), Integer.toString(DIRTY_PERCENT_MAX));
+      // Before Linux 6.2 the ratio applies only once the machine throttles all writers.
+      if (Files.exists(bdi.resolve("strict_limit"))) {
+        Files.writeString(bdi.resolve("strict_limit"), "1");
+      }
     } catch (IOException readOnly) { // as in kind
       RARE.warn("bdi", "event=page_cache_not_tuned reason=\"{}\"", readOnly.getMessage());
     }
