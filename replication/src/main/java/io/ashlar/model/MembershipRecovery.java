@@ -17,23 +17,24 @@ import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 
 /**
- * Finds out what a volume's membership was when its record may be an older one, because the store
- * was restored from a backup. Pure.
+ * Reconstructs a volume's membership when its record may be stale, because the metadata store was
+ * restored from a backup. Pure.
  *
- * <p>Whoever changed the in-sync set had the new view promised by all of its members before anybody
- * relied on it, and each new set has a member in common with the one before. So once every member
- * of the latest set known has answered, and none of them has promised a later one, there is none.
- * {@link ReplicaEvidence} then drops the members that went back in time.
+ * <p>All members of a new in-sync set promise its view before the coordinator relies on it, and
+ * each set shares a member with the one before. So if every member of the latest known set has
+ * responded, and none has promised a later view, no later view exists. {@link ReplicaEvidence} then
+ * drops the members that were reverted.
  */
 public final class MembershipRecovery {
   /**
-   * Goes above what was recorded and never heard of by anybody who can be asked. A record that is
-   * so far ahead of all copies is right: it was recovered, and the volume not used since.
+   * The increase of a recovered epoch. It exceeds the epochs that the lost record may have used
+   * without any reachable replica seeing them. A record that is this far ahead of all replicas is
+   * current: it was recovered, and the volume has not been used since.
    */
   private static final int JUMP = 1 << 12;
 
   /**
-   * What one node says of its copy; sizes in bytes.
+   * A node's report of its replica. Sizes are in bytes.
    *
    * @param whole not in the middle of a resync
    * @param versions empty up to 0.5.0
@@ -102,27 +103,27 @@ public final class MembershipRecovery {
   }
 
   /**
-   * @param copies of this volume, on all nodes that answered
-   * @param coordinators memberships as the coordinators have them that are there now
+   * @param copies the volume's replicas on all nodes that responded
+   * @param coordinators the memberships that running coordinators hold
    */
   public record Heard(List<Copy> copies, List<Membership> coordinators) {}
 
-  /** What came of it. */
+  /** The result of a recovery. */
   public sealed interface Outcome {
     /**
-     * @param wasBehind whether the record was an older one
+     * @param wasBehind whether the record was stale
      */
     record Known(Membership membership, boolean wasBehind) implements Outcome {}
 
-    /** These have to be asked first: what they know may be later than anything heard so far. */
+    /** These replicas must respond first, because they may have promised a later view. */
     record Missing(Set<Long> replicas) implements Outcome {}
   }
 
   private MembershipRecovery() {}
 
   /**
-   * The record itself says little: somebody may have attached the volume by it, and so raised its
-   * epoch, before it was known to be an old one.
+   * The record's epoch is no evidence: an attachment may have raised it before the record was known
+   * to be stale.
    */
   public static Outcome recover(Membership recorded, Heard heard) {
     List<Copy> copies = newest(recorded, heard.copies());
@@ -130,8 +131,8 @@ public final class MembershipRecovery {
   }
 
   /**
-   * One copy of each replica. After an adoption, the former node may return with an older one. Of
-   * two that have come equally far, the recorded one counts.
+   * One report for each replica. After an adoption, the former node may return with an older disk.
+   * Of two with the same progress, the one on the recorded node counts.
    */
   private static List<Copy> newest(Membership recorded, List<Copy> copies) {
     Comparator<Copy> age =
@@ -223,16 +224,16 @@ public final class MembershipRecovery {
     return ReplicaEvidence.contradicts(record, copy);
   }
 
-  /** A member has promised to follow somebody else. */
+  /** Whether a member has promised a higher epoch than the coordinator's. */
   private static boolean isFenced(Membership coordinator, List<Copy> copies) {
     return of(copies, List.copyOf(coordinator.inSync())).stream()
         .anyMatch(copy -> copy.promisedEpoch() > coordinator.epoch());
   }
 
   /**
-   * One copy is the volume, whatever the others know: an operator's word.
+   * Makes the replica that an operator has chosen authoritative, whatever the others report.
    *
-   * @param copies all that answered
+   * @param copies the reports of all replicas that responded
    */
   public static Membership chosen(Membership recorded, Copy chosen, List<Copy> copies) {
     List<Copy> others =
@@ -284,7 +285,10 @@ public final class MembershipRecovery {
         .withDurable(recorded.durable().withOnlyDiverged());
   }
 
-  /** The in-sync copies; all others that the record has may have anything, and are compared. */
+  /**
+   * The in-sync replicas. The record's other members may hold anything, so they become outdated and
+   * are compared in full.
+   */
   private static List<Member> members(Membership recorded, List<Copy> inSync) {
     String pool = recorded.members().getFirst().pool();
     List<Member> members = new ArrayList<>();

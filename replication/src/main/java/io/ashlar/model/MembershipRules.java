@@ -9,21 +9,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who may change a volume's membership, and how. Pure: the controller's Membership service and the
- * simulated one judge by the same code.
+ * The rules for changing a volume's membership. Pure, so that the controller's Membership service
+ * and the simulator use the same code.
  *
- * <p>A coordinator may open itself, change inSync, settled, its members' states, lastInSync and
- * joinAttempt, add a snapshot, end a rollback, raise the epoch, and end itself; and raise the
- * generation by one, which ends its own attachment. Everything else (attachment, which members
- * there are) is the controller's; its changes are the functions at the end, each legal by
- * construction.
+ * <p>A coordinator may register itself; change the in-sync set, settled, and its members' states,
+ * lastInSync and joinAttempt; add a snapshot; end a rollback; raise the epoch; and deregister. It
+ * may also raise the generation by one, which ends its own attachment. Only the controller changes
+ * anything else, such as the attachment and the list of members. Its changes are the functions at
+ * the end, each legal by construction.
  */
 public final class MembershipRules {
   private MembershipRules() {}
 
   /**
-   * Judges a compare-and-set that a coordinator instance asks for on a record that has the revision
-   * it expects.
+   * Validates a coordinator's compare-and-set on a record that has the expected revision.
    *
    * @return why it is refused; empty if it is legal
    */
@@ -76,7 +75,7 @@ public final class MembershipRules {
     return Optional.empty();
   }
 
-  /** Another instance takes over, or the first one opens: nothing else may change with it. */
+  /** A new coordinator instance registers, and may change nothing else in that step. */
   private static Optional<String> opening(
       CoordinatorRef caller, Membership before, Membership after) {
     if (after.coordinator().isEmpty() || !after.coordinator().get().equals(caller)) {
@@ -202,7 +201,7 @@ public final class MembershipRules {
     };
   }
 
-  /** One member is the volume, and nobody else has more in common with it than is settled. */
+  /** Whether one member alone is in sync, and no other member's lastInSync exceeds settled. */
   private static boolean followsOne(Membership membership) {
     return membership.inSyncCount() == 1
         && membership.members().stream()
@@ -229,7 +228,7 @@ public final class MembershipRules {
         lineage, 1, Optional.empty(), Optional.empty(), 0, Version.NONE, members, List.of(), 0);
   }
 
-  /** All replicas exist and are equally empty: EMPTY to IN_SYNC, the creation. */
+  /** Ends the creation: all replicas exist and are empty, so they go from EMPTY to IN_SYNC. */
   public static Membership created(Membership before) {
     List<Member> members = new ArrayList<>();
     before.members().forEach(member -> members.add(member.withState(ReplicaState.IN_SYNC)));
@@ -245,24 +244,26 @@ public final class MembershipRules {
         .withEpoch(before.epoch() + 1);
   }
 
-  /** Takes the attachment away from a node whose coordinator has ended itself. */
+  /** Removes the attachment of a node whose coordinator has deregistered. */
   public static Membership detached(Membership before) {
     return before
         .withAttachment(Optional.empty(), before.generation() + 1)
         .withEpoch(before.epoch() + 1);
   }
 
-  /** First half of fencing; it holds once an in-sync member has promised the new epoch. */
+  /**
+   * The first half of fencing. The fence holds once an in-sync member has promised the new epoch.
+   */
   public static Membership fenced(Membership before) {
     return detached(before).withCoordinator(Optional.empty());
   }
 
-  /** A replica had promised more than the record knows: goes above it. */
+  /** Raises the epoch above one that a replica has promised and the record lacks. */
   public static Membership aboveEpoch(Membership before, int promised) {
     return before.withEpoch(Math.max(before.epoch(), promised) + 1);
   }
 
-  /** One more, empty, member; the coordinator brings it in sync. A pool holds at most one. */
+  /** Adds an empty member, which the coordinator then resyncs. A pool holds at most one. */
   public static Membership withAdded(Membership before, Member member) {
     Invariants.check(
         member.state() == ReplicaState.EMPTY, "member %s is added EMPTY", member.replica());
@@ -277,12 +278,12 @@ public final class MembershipRules {
     return before.withMembers(members);
   }
 
-  /** A member is to go, or to stay after all; its coordinator takes it out of the in-sync set. */
+  /** Marks a member as leaving, or cancels that. The coordinator evicts a leaving member. */
   public static Membership leaving(Membership before, long replica, boolean leaving) {
     return before.withMember(replica, member -> member.withLeaving(leaving));
   }
 
-  /** Without a member that is not in sync. */
+  /** Removes a member that is not in sync. */
   public static Membership without(Membership before, long replica) {
     Invariants.check(
         !before.inSync().contains(replica), "%s is in sync and cannot be removed", replica);
@@ -290,15 +291,15 @@ public final class MembershipRules {
         before.members().stream().filter(member -> member.replica() != replica).toList());
   }
 
-  /** Nobody wants the snapshot any more: members let go of it when a coordinator tells them. */
+  /** Removes a snapshot. The members delete it when a coordinator next sends them the list. */
   public static Membership withoutSnapshot(Membership before, int number) {
     return before.withSnapshots(
         before.snapshots().stream().filter(each -> each.number() != number).toList());
   }
 
   /**
-   * Nobody uses the volume, and it gets the content of a snapshot again before somebody does. A
-   * coordinator that was there for upkeep ends.
+   * Records a rollback of a detached volume, which must finish before the volume serves I/O. The
+   * new epoch ends any maintenance coordinator.
    */
   public static Membership rollingBack(Membership before, int snapshot) {
     Invariants.check(!before.inUse(), "the volume is attached");
@@ -316,9 +317,9 @@ public final class MembershipRules {
   }
 
   /**
-   * The copies that were in sync are gone for ever, and an operator says that another one is the
-   * volume from now on, with what it has. Nobody uses the volume. Snapshots that are newer than the
-   * copy are gone too: it would take them anew, with what it has now.
+   * Salvages a detached volume whose in-sync replicas are lost: the outdated replica that an
+   * operator has chosen becomes authoritative. Snapshots that are newer than it are dropped,
+   * because it would recreate them from its older content.
    */
   public static Membership promoted(Membership before, long replica) {
     return promoted(before, replica, List.of());
@@ -349,8 +350,8 @@ public final class MembershipRules {
   }
 
   /**
-   * One member is the volume, and may lack what was settled: nobody else is in sync, and what the
-   * others have in common with it ends at this version.
+   * Makes one member authoritative, although it may lack settled writes. All others become
+   * outdated, and share its content only up to the version {@code common}.
    */
   public static Membership following(Membership before, long chosen, long common) {
     List<Member> members = new ArrayList<>();
@@ -380,7 +381,7 @@ public final class MembershipRules {
         before.rollbackProgress());
   }
 
-  /** What a replica is told with a promise. */
+  /** The view that a replica stores with its promise. */
   public static View view(Membership membership) {
     return new View(
         membership.epoch(),

@@ -9,24 +9,25 @@ import java.util.OptionalInt;
 import java.util.function.LongPredicate;
 
 /**
- * Which disk of its node's pool has which shard of a replica: a table that is kept with the
- * replica's small state on every disk of the pool. Of several tables the one with the highest
- * sequence counts, as a whole. Immutable.
+ * Maps the shards of a replica to the disks of its pool. Every disk of the pool stores this table
+ * with the replica's metadata, and the table with the highest sequence wins as a whole. Immutable.
  *
- * <p>A shard is nowhere before its first write. It is <i>fresh</i> if it was placed anew because
- * its disk was gone: until a join that began after that it lacks what was there.
+ * <p>A shard is unplaced until its first write. It is <i>fresh</i> if it was placed again because
+ * its disk was missing. It then lacks its former data until a later resync has finished.
  */
 public final class Spread {
-  /** Shards of one replica at most; the last one takes everything behind it. */
+  /** The most shards of one replica. The last one covers all remaining blocks. */
   public static final int SHARDS_MAX = 3072;
 
-  /** Disks that a table can name. */
+  /** The most disks that a table can name. */
   public static final int DISKS_MAX = 14;
 
-  /** A volume may grow to so many times its first size before its last shard gets larger. */
+  /**
+   * A volume can grow to this multiple of its first size before its last shard exceeds the others.
+   */
   private static final int GROWTH = 8;
 
-  /** Of a replica that is not in a pool: everything is on the disk that is asked. */
+  /** The table of a replica outside a pool, whose only disk has all blocks. */
   public static final Spread NONE = new Spread(0, 0, List.of(), new byte[0]);
 
   private static final int SLOT_MASK = 0x0F;
@@ -41,9 +42,9 @@ public final class Spread {
 
   /**
    * @param shardShift binary logarithm of a shard's blocks
-   * @param disks ids of the disks that shards name
-   * @param shards for each of the first shards: bits 0-3 0 nowhere, 15 on a disk that will not come
-   *     back, else number of its disk in the list, from 1; bit 4 fresh
+   * @param disks the ids of the disks that shards refer to
+   * @param shards a byte for each shard. Bits 0 to 3 are 0 if it is unplaced, 15 if its disk is
+   *     lost, and otherwise its disk's position in the list, from 1. Bit 4 marks it as fresh
    */
   public Spread(long sequence, int shardShift, List<Long> disks, byte[] shards) {
     this.sequence = sequence;
@@ -62,7 +63,7 @@ public final class Spread {
     }
   }
 
-  /** Of a new replica: nothing is placed. Shards of larger volumes are larger. */
+  /** The table of a new replica, with no shard placed. Larger volumes get larger shards. */
   public static Spread blank(int shardShift, long sizeBytes) {
     long blocks = sizeBytes >>> Blocks.BLOCK_SHIFT;
     int shift = shardShift;
@@ -84,12 +85,12 @@ public final class Spread {
     return disks;
   }
 
-  /** As the constructor takes it; a copy. */
+  /** A copy of the shard bytes, in the constructor's format. */
   public byte[] shards() {
     return shards.clone();
   }
 
-  /** Number of the shards that the table tells of; all behind them are nowhere. */
+  /** The number of shards in the table. All later ones are unplaced. */
   public int shardCount() {
     return shards.length;
   }
@@ -108,12 +109,12 @@ public final class Spread {
         : (shard + 1L) << shardShift;
   }
 
-  /** False if the shard is nowhere yet. */
+  /** False until the shard's first write. */
   public boolean isPlaced(int shard) {
     return value(shard) != NOWHERE;
   }
 
-  /** Index of the shard's disk in {@link #disks}; -1 if it is nowhere, or lost for good. */
+  /** The index of the shard's disk in {@link #disks}; -1 if it is unplaced, or its disk is lost. */
   public int slot(int shard) {
     int value = value(shard);
     return value == LOST ? -1 : value - 1;
@@ -147,7 +148,7 @@ public final class Spread {
     return count;
   }
 
-  /** Whether every placed shard is on a disk that is there. */
+  /** Whether the disk of every placed shard is present. */
   public boolean isComplete(LongPredicate isThere) {
     for (int shard = 0; shard < shards.length; shard++) {
       if (isMissing(shard, isThere)) {
@@ -185,10 +186,10 @@ public final class Spread {
   }
 
   /**
-   * Names these disks too, and no other one that has no shard. If these are too many, what is on
-   * the first of the others is lost for good.
+   * Adds these disks to the table, and removes absent ones that have no shard. If the table would
+   * overflow, the shards of the first absent disk are marked as lost.
    *
-   * @param present disks that are there; {@link #DISKS_MAX} at most
+   * @param present at most {@link #DISKS_MAX} disks
    */
   public Spread naming(List<Long> present) {
     check(present.size() <= DISKS_MAX, "%s disks, and %s at most", present, DISKS_MAX);
@@ -216,7 +217,7 @@ public final class Spread {
     return new Spread(sequence, shardShift, named, next);
   }
 
-  /** The shard is on this disk from now on, which the table names. */
+  /** Places the shard on a disk that the table names. */
   public Spread placed(int shard, long disk) {
     check(disks.contains(disk), "disk %s is not one of %s", disk, disks);
     byte[] next = Arrays.copyOf(shards, Math.max(shards.length, shard + 1));
@@ -224,7 +225,7 @@ public final class Spread {
     return new Spread(sequence, shardShift, disks, next);
   }
 
-  /** What is on disks that are not there is nowhere now, and fresh. */
+  /** Marks the shards of missing disks as unplaced and fresh. */
   public Spread refreshed(LongPredicate isThere) {
     byte[] next = shards.clone();
     for (int shard = 0; shard < next.length; shard++) {
@@ -235,7 +236,7 @@ public final class Spread {
     return new Spread(sequence, shardShift, disks, next);
   }
 
-  /** Nothing is fresh any more. */
+  /** Clears every shard's fresh mark. */
   public Spread settled() {
     byte[] next = shards.clone();
     for (int shard = 0; shard < next.length; shard++) {
@@ -244,7 +245,7 @@ public final class Spread {
     return new Spread(sequence, shardShift, disks, next);
   }
 
-  /** What this disk had is lost for good. */
+  /** Marks the disk's shards as permanently lost. */
   public Spread lost(long disk) {
     byte[] next = shards.clone();
     for (int shard = 0; shard < next.length; shard++) {

@@ -11,28 +11,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is said on a link. Whoever holds a message that carries a {@link BlockRun} holds one count
- * of its payload; sending a message passes that count on.
+ * A message of the replication protocol. The holder of a message with a {@link BlockRun} owns one
+ * reference to its payload, and sending the message transfers that reference.
  *
- * <p>{@code request} matches an answer to its question; it is unique on its connection. {@code
- * epoch} is the sender's message epoch: fencing looks at it, ordering looks at versions.
+ * <p>{@code request} matches a response to its request, and is unique on its connection. {@code
+ * epoch} is the sender's epoch. Fencing compares epochs, and ordering compares versions.
  */
 public interface Message {
 
-  /** Number of the question, repeated in its answer. */
+  /** The request's number, which its response repeats. */
   long request();
 
-  /** The node for which the sender says that it speaks; none if it does not say. */
+  /** The node that the sender claims to be; empty if the message names none. */
   default Optional<NodeId> speaker() {
     return Optional.empty();
   }
 
-  /** Gives back what the message holds when nobody is going to handle it. */
+  /** Releases the payload of a message that will not be handled. */
   default void discard() {}
 
   /**
-   * A question to a replica under an epoch; refused with {@link Fenced} if it is not the promised
-   * one.
+   * A request to a replica under an epoch. The replica responds with {@link Fenced} unless it has
+   * promised that epoch.
    */
   sealed interface Ordered extends Message {
     int epoch();
@@ -41,16 +41,19 @@ public interface Message {
   // ---- snapshots
 
   /**
-   * Has the replica keep exactly these snapshots, oldest first. One that is new holds every write
-   * up to its version, also those that come after this message. Answered by {@link Done}: REFUSED
-   * if the replica lacks one that is older than others it has.
+   * Makes the replica keep exactly these snapshots, oldest first. A new one holds every write up to
+   * its version, including those that arrive after this message. The response is {@link Done}, with
+   * REFUSED if the replica lacks a snapshot that is older than one it has.
    */
   record KeepSnapshots(long request, int epoch, long watermark, List<Snapshot> snapshots)
       implements Ordered {}
 
   // ---- opening a connection
 
-  /** First message of a coordinator on a connection: which replica it wants, and who it is. */
+  /**
+   * A coordinator's first message on a connection, which identifies it and the replica that it
+   * wants.
+   */
   record Hello(
       long request,
       long cluster,
@@ -68,12 +71,13 @@ public interface Message {
   }
 
   /**
-   * The replica's answer to {@link Hello}.
+   * The replica's response to {@link Hello}.
    *
-   * @param startId random per start of the replica's process
-   * @param whole no resync attempt is pending on it; else {@code attempt} is its id
-   * @param highest the highest version it holds: whoever knows that it applied more has found out
-   *     that its log lost its end
+   * @param startId random for each start of the replica's process
+   * @param whole whether no resync attempt is pending on it; otherwise {@code attempt} is that
+   *     attempt's id
+   * @param highest the highest version that it holds. A coordinator that saw it apply a higher one
+   *     knows that its log was truncated
    */
   record Welcome(
       long request,
@@ -86,9 +90,7 @@ public interface Message {
       long features)
       implements Message {}
 
-  /**
-   * The other side cannot be served here; the connection ends. Says why in words for the operator.
-   */
+  /** Refuses the peer and ends the connection. The reason is for the operator. */
   record Refused(long request, String reason) implements Message {}
 
   // ---- epochs and leases
@@ -116,17 +118,17 @@ public interface Message {
       List<TailEntry> tail)
       implements Message {}
 
-  /** The promise has to wait for an old lease; ask again after this time. */
+  /** The promise must wait for an old lease to expire. The sender retries after this time. */
   record Pending(long request, int epoch, long afterNanos) implements Message {}
 
   /** Refused: this replica has promised {@code promise}, which is not the sender's epoch. */
   record Fenced(long request, int promise) implements Message {}
 
   /**
-   * Renews the lease, tells the watermark, asks for space credits and shows that both are alive.
+   * A heartbeat, which renews the lease, carries the watermark and requests space credit.
    *
-   * @param attemptOpen a resync is going on, so tombstones must be kept
-   * @param leaseNanos how long the sender will take the lease for valid, from the sending of this
+   * @param attemptOpen whether a resync is in progress, so that tombstones must be kept
+   * @param leaseNanos how long the sender relies on the lease, from sending this message
    */
   record Renew(long request, int epoch, long watermark, boolean attemptOpen, long leaseNanos)
       implements Ordered {}
@@ -140,7 +142,7 @@ public interface Message {
   enum WriteMode {
     /** Live writes and convergence: only where the version is higher. */
     IF_NEWER(0),
-    /** Convergence over a corrupt copy that was never acknowledged: exactly this. */
+    /** Unconditionally, for convergence over a corrupt block that was never acknowledged. */
     EXACT(1),
     /** Only where the version is equal and the stored bytes fail their check. */
     REPAIR(2);
@@ -170,7 +172,7 @@ public interface Message {
       long request, int epoch, long watermark, long firstBlock, long blocks, long version)
       implements Ordered {}
 
-  /** Asks for blocks, verbatim. */
+  /** Requests blocks as they are stored. */
   record Read(long request, int epoch, long firstBlock, int count) implements Ordered {}
 
   /** The blocks asked for. */
@@ -184,12 +186,14 @@ public interface Message {
   /** Makes everything applied so far durable. */
   record Sync(long request, int epoch, long watermark) implements Ordered {}
 
-  /** Outcome of an order. Codes are sent: append only. */
+  /** The outcome of a request. The codes are part of the wire format: append only. */
   enum Outcome {
     OK(0),
-    /** The disk failed: nothing more will be done by this replica. */
+    /** The disk has failed, and the replica serves no further request. */
     FAILED(1),
-    /** No space; only a resync target says so, all others give credits first. */
+    /**
+     * The pool is full. Only a resync target reports this, because other writes need credit first.
+     */
     NO_SPACE(2),
     /** The message does not fit the replica's state (wrong attempt, not a target ...). */
     REFUSED(3);
@@ -206,11 +210,10 @@ public interface Message {
   }
 
   /**
-   * Done, or not.
+   * The response to a request that returns no data.
    *
-   * @param granted blocks of space that were promised on this connection since it was opened, in
-   *     all
-   * @param detail depends on the order; 0 if it has nothing to say
+   * @param granted the total credit, in blocks, that this connection has been granted
+   * @param detail depends on the request; 0 if it has none
    */
   record Done(long request, Outcome outcome, long granted, long detail) implements Message {}
 
@@ -235,10 +238,10 @@ public interface Message {
    * The attempt is open.
    *
    * @param base blocks with higher versions may be wrong
-   * @param newestSnapshot number of the newest one that the target has whole, with all older ones;
-   *     0 if it has none
-   * @param fresh first and last extent of each range in which every block may be wrong, since what
-   *     was there is gone; ascending
+   * @param newestSnapshot the number of the newest snapshot that is complete on the target, with
+   *     all older ones; 0 if there is none
+   * @param fresh the first and last extent of each range whose disk was lost, so that every block
+   *     may be wrong; ascending
    */
   record Begun(long request, long base, int newestSnapshot, long[] fresh) implements Message {}
 
@@ -254,12 +257,12 @@ public interface Message {
   record ListExtents(long request, int epoch, long aboveVersion, long fromExtent)
       implements Ordered {}
 
-  /** Extents, ascending; {@code nextExtent} is where to go on, -1 at the end. */
+  /** Extents in ascending order. {@code nextExtent} continues the listing, and is -1 at its end. */
   record Extents(long request, long[] extents, long nextExtent) implements Message {}
 
   /**
-   * Tells a target that these extents, which it holds as the others do, were written up to this
-   * version: what it says of them later depends on it. Ascending.
+   * Raises the target's versions of extents whose content already matches, so that its later
+   * listings are right. The extents are in ascending order.
    */
   record RaiseExtents(long request, int epoch, long attempt, long version, long[] extents)
       implements Ordered {}
@@ -267,10 +270,10 @@ public interface Message {
   /** Asks for digests of (version, checksum) of the mapped blocks of these extents. */
   record Digest(long request, int epoch, long[] extents) implements Ordered {}
 
-  /** One digest an extent. */
+  /** One digest for each extent. */
   record Digests(long request, long[] digests) implements Message {}
 
-  /** The target syncs and stores the drained version as its durable version to be. */
+  /** Makes the target sync, and store the drained version as its durable version after the join. */
   record PrepareJoin(long request, int epoch, long attempt, long drained) implements Ordered {}
 
   /** The join is recorded and sealed: the target clears its {@code incomplete}. */
@@ -279,9 +282,8 @@ public interface Message {
   // ---- after a power loss of all
 
   /**
-   * Every copy has lost its power, and what this one holds is the volume from now on: it syncs and
-   * is clean. The watermark is the beginning of the epoch then, since what was below the old one
-   * may be gone.
+   * After a power loss of all replicas, makes this one authoritative: it syncs and marks itself
+   * clean. The watermark restarts with the epoch, because writes below the old one may be lost.
    */
   record MarkClean(long request, int epoch) implements Ordered {}
 

@@ -11,16 +11,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What happens to the snapshots of a volume, each in one change of its record. One is wanted from
- * the moment the book has it, and there once the membership names its number.
+ * The transitions of a volume's snapshots, each one change of its record. A snapshot is requested
+ * once the {@link SnapshotBook} has it, and taken once the membership names its number.
  */
 public final class SnapshotChanges {
-  /** In the book while no coordinator was there to be asked. */
+  /** The coordinator instance of a snapshot that was requested while none was running. */
   private static final long NOBODY = 0;
 
   private SnapshotChanges() {}
 
-  /** One with this name is wanted, under a number that nobody was asked for yet. */
+  /** Requests a snapshot with this name, under a number that has never been used. */
   public static VolumeRecord wanted(
       VolumeRecord record, String name, boolean hidden, String group, long nowMillis) {
     SnapshotBook book = record.snapshots();
@@ -39,9 +39,9 @@ public final class SnapshotChanges {
   }
 
   /**
-   * A coordinator's change of the membership. A snapshot that this names gets the volume's size and
-   * format of now, which are no less than when it was cut: a volume made from it must neither be
-   * too small for its file system nor be formatted anew.
+   * Applies a coordinator's change of the membership. A snapshot that it adds gets the volume's
+   * present size and format state, which are at least those at its instant. So a clone is neither
+   * too small for its file system nor formatted again.
    */
   public static VolumeRecord recorded(VolumeRecord record, Membership next) {
     return recorded(record, next, 0);
@@ -75,7 +75,7 @@ public final class SnapshotChanges {
         OriginalClaim.requestedBytes(record.spec()));
   }
 
-  /** The snapshot that is there under this name. */
+  /** The snapshot with this name, if it has been taken. */
   public static Optional<VolumeSnapshot> taken(VolumeRecord record, String name, boolean hidden) {
     return record.snapshots().named(name, hidden).filter(each -> isTaken(record, each));
   }
@@ -84,7 +84,7 @@ public final class SnapshotChanges {
     return record.membership().snapshot(snapshot.number()).isPresent();
   }
 
-  /** If it is there and is not going. */
+  /** The snapshot's entry, if it has been taken and is not being deleted. */
   public static Optional<VolumeSnapshot> staying(VolumeRecord record, Snapshot snapshot) {
     return record
         .snapshots()
@@ -93,8 +93,8 @@ public final class SnapshotChanges {
   }
 
   /**
-   * The oldest one that has yet to be taken. Those of groups of volumes in use are taken together,
-   * by who wants the group.
+   * The oldest snapshot that is still to be taken. Group snapshots of attached volumes are left
+   * out, because the group's request takes them together.
    */
   public static Optional<VolumeSnapshot> next(VolumeRecord record) {
     boolean inUse = record.membership().inUse();
@@ -109,14 +109,14 @@ public final class SnapshotChanges {
     return record.snapshots().deletionUntold() || next(record).isPresent();
   }
 
-  /** First half of a deletion: from here on nobody begins to need it. */
+  /** The first half of a deletion: no new clone, backup or rollback may use the snapshot. */
   public static VolumeRecord going(VolumeRecord record, int number) {
     return record.withSnapshots(record.snapshots().with(number, VolumeSnapshot::going));
   }
 
   /**
-   * One for a group, which is hidden until that is certain to be of one moment. Of a volume that
-   * nobody has used since an earlier call, what that has asked for is as good.
+   * Requests a member of a group snapshot, which stays hidden until the group is known to be
+   * consistent. An earlier attempt's snapshot is reused if the volume has not been attached since.
    */
   public static VolumeRecord wantedInGroup(
       VolumeRecord record, String name, String group, long nowMillis) {
@@ -133,7 +133,7 @@ public final class SnapshotChanges {
     return record.snapshots().all().stream().filter(each -> each.group().equals(group)).findFirst();
   }
 
-  /** The group is of one moment. Nothing changes if another one has the snapshot's name by now. */
+  /** Makes the member of a consistent group visible, unless another snapshot has taken its name. */
   public static VolumeRecord shown(VolumeRecord record, String group) {
     return inGroup(record, group)
         .filter(VolumeSnapshot::hidden)
@@ -148,7 +148,10 @@ public final class SnapshotChanges {
         .orElse(record);
   }
 
-  /** Not wanted any more. With the last one goes a volume that its user has deleted. */
+  /**
+   * Removes a snapshot. Removing the last one of a deleted volume starts the deletion of its
+   * replicas.
+   */
   public static VolumeRecord deleted(VolumeRecord record, int number) {
     SnapshotBook left = record.snapshots().only(each -> each.number() != number);
     return left.sourceDeleted() && left.all().isEmpty()
@@ -157,8 +160,8 @@ public final class SnapshotChanges {
   }
 
   /**
-   * Without what the membership names and the book does not: deleted just now, or taken after the
-   * wish for it was given up.
+   * Removes the snapshots that the membership names and the book lacks: those just deleted, and
+   * those taken after their request was cancelled.
    */
   public static VolumeRecord tidied(VolumeRecord record) {
     Membership next = record.membership();
@@ -175,8 +178,8 @@ public final class SnapshotChanges {
   }
 
   /**
-   * The user has deleted the volume. Its snapshots stay, and the copies for them; those that are
-   * not there yet are given up.
+   * Records that the user has deleted the volume. Its snapshots stay, and keep its replicas.
+   * Requests for snapshots that are not taken yet are cancelled.
    */
   public static VolumeRecord sourceDeleted(VolumeRecord record) {
     SnapshotBook kept = record.snapshots().only(each -> isTaken(record, each));
