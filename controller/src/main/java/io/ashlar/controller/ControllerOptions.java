@@ -64,7 +64,7 @@ final class ControllerOptions {
       names = "--store",
       paramLabel = "embedded|etcd|kubernetes",
       defaultValue = "embedded",
-      description = "Where the cluster's records are.")
+      description = "The metadata store.")
   private String store;
 
   @Option(
@@ -126,9 +126,9 @@ final class ControllerOptions {
   @Option(
       names = "--plain-text",
       description =
-          "Daemons talk without TLS, on a network that nobody else is on. For --store embedded and"
-              + " etcd, whose records else hold an authority's key; \"ashlar node token\" makes"
-              + " what a node needs.")
+          "Use no TLS between the daemons, on a trusted network only. For --store embedded and"
+              + " etcd, which otherwise hold the CA's key; \"ashlar node token\" then issues a"
+              + " node's credentials.")
   private boolean plainText;
 
   @Option(
@@ -152,7 +152,7 @@ final class ControllerOptions {
       paramLabel = "TIME",
       defaultValue = "5s",
       converter = Time.class,
-      description = "After which a node counts as unreachable.")
+      description = "Time without a heartbeat after which a node is unreachable.")
   private Duration nodeSilence;
 
   @Option(
@@ -176,7 +176,8 @@ final class ControllerOptions {
       paramLabel = "TIME",
       defaultValue = "10m",
       converter = Time.class,
-      description = "How long a lost copy is waited for; not at all while writes are held.")
+      description =
+          "Grace period before a lost replica is rebuilt. There is none while writes are blocked.")
   private Duration replaceGrace;
 
   @Option(
@@ -184,14 +185,15 @@ final class ControllerOptions {
       paramLabel = "TIME",
       defaultValue = "30s",
       converter = Time.class,
-      description = "Longest wait of a CSI call for its work; the work goes on.")
+      description =
+          "How long a CSI call waits for its operation, which then continues in the background.")
   private Duration callWait;
 
   @Option(
       names = "--over-provisioning",
       paramLabel = "N",
       defaultValue = "10",
-      description = "How many times a pool's size may be promised to volumes.")
+      description = "Over-provisioning limit, as a multiple of a pool's size.")
   private int overProvisioning;
 
   @Option(
@@ -207,8 +209,8 @@ final class ControllerOptions {
       names = "--encryption-key-file",
       paramLabel = "FILE",
       description =
-          "Keys of encrypted volumes for calls without secrets, as the nodes have them: one a line,"
-              + " 32 bytes in Base64; the first one is in use.")
+          "File with the wrapping keys for calls without secrets, which the nodes need too: 32"
+              + " bytes in Base64 on each line. The first key wraps new data keys.")
   private Path keyFile;
 
   @Option(

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     footer = "%nFor 'node list', 'node drain' and the other commands, see 'ashlar help node'.",
-    description = "Replicas, coordinators and devices of one node.")
+    description = "Runs the replicas, coordinators and devices of one node.")
 final class NodeOptions {
   static final String TLS_CA = "--tls-ca";
 
@@ -46,7 +46,7 @@ final class NodeOptions {
   @Option(
       names = "--state-dir",
       defaultValue = "/var/lib/ashlar/node",
-      description = "Small local state.")
+      description = "Directory for the node's identity and other small state.")
   private Path stateDir;
 
   @Option(
@@ -114,8 +114,7 @@ final class NodeOptions {
       names = "--scrub-days",
       defaultValue = "14",
       description =
-          "Days in which all of each data disk is looked through for damage; 0: never. At most 32"
-              + " MiB/s are read from it.")
+          "Days in which a scrub verifies each data disk, at up to 32 MiB/s; 0 turns scrubs off.")
   private int scrubDays;
 
   @Option(
@@ -149,14 +148,16 @@ final class NodeOptions {
       names = "--controller",
       defaultValue = "127.0.0.1:7431",
       split = ",",
-      description = "Control ports of controllers, HOST:PORT; one is enough, it tells of the rest.")
+      description =
+          "Control addresses of the controllers, as HOST:PORT. The node learns the others from"
+              + " one.")
   private List<String> controllers;
 
   @Option(
       names = TLS_CA,
       description =
-          "Certificates of the authority to believe; with --tls-token: daemons talk TLS, and this"
-              + " one gets its certificate from a controller.")
+          "File with the trusted CA certificates. With --tls-token, the node gets its certificate"
+              + " from a controller, and uses TLS.")
   private Path tlsCa;
 
   @Option(names = "--tls-token", description = "File with the token that proves to be this node.")
@@ -164,7 +165,7 @@ final class NodeOptions {
 
   @Option(
       names = "--plain-text",
-      description = "Talk without TLS, as the controllers do that have --plain-text.")
+      description = "Use no TLS. The controllers need --plain-text too.")
   private boolean plainText;
 
   @Option(
@@ -213,7 +214,7 @@ final class NodeOptions {
   @Option(
       names = "--device-dir",
       defaultValue = "/dev/ashlar",
-      description = "Where volumes appear.")
+      description = "Directory for the volumes' device nodes.")
   private Path deviceDir;
 
   @Option(
@@ -226,9 +227,8 @@ final class NodeOptions {
       names = "--write-back-memory",
       defaultValue = "/run/ashlar/write-back",
       description =
-          "File in a tmpfs that outlives the daemon: small writes are answered when they are there,"
-              + " and go to the disks soon after. It takes 1 MiB a disk; without it they are"
-              + " slower.")
+          "File in a tmpfs that outlives the daemon: small writes are acknowledged once they are in"
+              + " it, and written to the disks soon after. It takes 1 MiB for each disk.")
   private Path writeBackMemory;
 
   @Option(
@@ -239,8 +239,8 @@ final class NodeOptions {
   @Option(
       names = "--nbd-listen",
       description =
-          "Also serve volumes and replicas by NBD on HOST:PORT, unprotected, to whoever can reach"
-              + " it; off by default.")
+          "Also serve volumes and replicas by NBD on HOST:PORT, without authentication or"
+              + " encryption; off by default.")
   private String nbdListen;
 
   @Option(
@@ -255,23 +255,23 @@ final class NodeOptions {
   @Option(
       names = "--max-volumes",
       defaultValue = "128",
-      description = "Attached volumes at most; 0: no limit.")
+      description = "Maximum number of attached volumes; 0 means no limit.")
   private int maxVolumes;
 
   @Option(
       names = "--timing",
       defaultValue = "default",
       description =
-          "How soon a silent node counts as gone: default (2 s, leases of 4 s) or fast (0.7 s and"
-              + " 1 s), for networks and processors without pauses of that length.")
+          "Timeout for an unresponsive node: default (2 s, with leases of 4 s) or fast (0.7 s and 1"
+              + " s), for networks and processors that never pause that long.")
   private String timing;
 
   @Option(
       names = "--resync-rate",
       defaultValue = "0",
       description =
-          "Bytes a second at most, such as 50M, that all resyncs into one pool move together; 0:"
-              + " no limit. It slows down by itself where it would hold up the volume's users.")
+          "Limit in bytes per second, such as 50M, for all resyncs into one pool; 0 means no limit."
+              + " A resync also throttles itself if it delays the volume's I/O.")
   private String resyncRate;
 
   @Option(
@@ -298,8 +298,8 @@ final class NodeOptions {
   @Option(
       names = "--encryption-key-file",
       description =
-          "Keys of encrypted volumes for calls without secrets, as the controller has them: one a"
-              + " line, 32 bytes in Base64; the first one is in use.")
+          "File with the controllers' wrapping keys, for calls without secrets: 32 bytes in Base64"
+              + " on each line. The first key wraps new data keys.")
   private Path keyFile;
 
   @Option(

@@ -28,7 +28,7 @@ final class VaultTransit implements WrappingKey {
 
   static final String NAMESPACE = "vault-namespace";
 
-  /** Certificates to believe, PEM; without them those of the JDK. */
+  /** The trusted CA certificates in PEM. The default is the JDK's. */
   static final String AUTHORITIES = "vault-ca";
 
   private static final String PREFIX = "vault:";
@@ -50,7 +50,8 @@ final class VaultTransit implements WrappingKey {
     String mount = secrets.getOrDefault(MOUNT, "transit").strip();
     String name = required(secrets, KEY);
     if (name.contains("/") || !VaultClient.isPath(name) || !VaultClient.isPath(mount)) {
-      throw new KeyException(Kind.WRONG, "secret %s or %s is no name of Vault's", KEY, MOUNT);
+      throw new KeyException(
+          Kind.WRONG, "the secret's entry %s or %s is not a valid name in Vault", KEY, MOUNT);
     }
     VaultClient named = client(secrets);
     if (secrets.containsKey(TOKEN) || !secrets.containsKey(ROLE)) {

@@ -19,7 +19,7 @@ public record TlsIdentity(
     chain = List.copyOf(chain);
     authorities = List.copyOf(authorities);
     require(key.isPresent() == !chain.isEmpty(), "a key needs a certificate, and that a key");
-    require(!authorities.isEmpty(), "there is no authority to believe");
+    require(!authorities.isEmpty(), "there is no trusted CA certificate");
   }
 
   /** Believes, and cannot say who it is. */

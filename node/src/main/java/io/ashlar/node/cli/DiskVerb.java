@@ -26,7 +26,8 @@ abstract class DiskVerb implements Callable<Integer> {
   @Option(
       names = "--socket",
       defaultValue = "/var/lib/ashlar/node/admin.sock",
-      description = "Of the node daemon, in its state directory. Default: ${DEFAULT-VALUE}.")
+      description =
+          "The node daemon's admin socket, in its state directory. Default: ${DEFAULT-VALUE}.")
   private Path socket;
 
   @Spec private CommandSpec spec;
@@ -146,14 +147,17 @@ abstract class DiskVerb implements Callable<Integer> {
   @Command(
       name = "drain",
       mixinStandardHelpOptions = true,
-      description = "Moves everything off a disk to this node's others, in use, and waits for it.")
+      description =
+          "Moves a disk's data to this node's other disks, online, and waits until it is empty.")
   static final class Drain extends DiskVerb {
     private static final long POLL_MILLIS = 500;
 
     @Parameters(paramLabel = "ID", description = "Of the disk, as list shows it.")
     private String id;
 
-    @Option(names = "--no-wait", description = "Only order it; list tells how far it is.")
+    @Option(
+        names = "--no-wait",
+        description = "Start the drain and return. 'disk list' shows its progress.")
     private boolean noWait;
 
     @Option(names = "--cancel", description = "End a drain instead, and use the disk again.")

@@ -134,9 +134,9 @@ final class MountedDemo {
     if (reportStall() > USUAL_RESTART_SECONDS) {
       OperatingSystemMXBean machine = ManagementFactory.getOperatingSystemMXBean();
       narrator.note(
-          "The stall is the start of a JVM. An installed node takes 1 to 2 s, with its start-up"
-              + " cache and%nidle cores. The demo records no such cache, and this machine has a"
-              + " load of %.1f on %d cores.",
+          "The stall is the start of a JVM. An installed node has a start-up cache, and its stall"
+              + " is in%ndocs/reference/guarantees.md. The demo records no such cache, and this"
+              + " machine has a load of %.1f on %d cores.",
           machine.getSystemLoadAverage(), machine.getAvailableProcessors());
     }
     var _ = copies.awaitInSync(OLD, COPIES);

@@ -37,7 +37,9 @@ public record KitRestore(RecoveryKit kit, Api api, Consumer<String> report) {
     if (api.kubernetes().isEmpty()) {
       require(
           keySecret.isEmpty(),
-          "the keys belong in Kubernetes Secrets: run this with 'kubectl ashlar'");
+          "the keys belong in Kubernetes Secrets, and this command has no kubeconfig to write them"
+              + " with. Run it with the kubectl plugin of the release tarball; the script in"
+              + " deploy/plugin runs it in a controller's pod");
       require(
           folder.isPresent(),
           "give --dir, a directory on the controller for the kit's keys and credentials");

@@ -78,7 +78,9 @@ public record RecoveryKit(
     KeyLocation key = api.call(Operations.locateClusterKey());
     require(
         key.secret().isEmpty() || api.kubernetes().isPresent(),
-        "the keys are in Kubernetes Secrets: run this with 'kubectl ashlar'");
+        "the keys are in Kubernetes Secrets, and this command has no kubeconfig to read them with."
+            + " Run it with the kubectl plugin of the release tarball; the script in deploy/plugin"
+            + " runs it in a controller's pod");
     Map<String, ObjectNode> targets = new TreeMap<>();
     api.call(Operations.listBackupTargets())
         .items()
