@@ -34,7 +34,7 @@ spec:
     metadata:
       labels:
         app: postgres
-        # Fails over without waiting for its node to become NotReady.
+        # Fails over after 6 seconds of its node's silence, instead of 14.
         ashlar.io/fenced: "true"
     spec:
       containers:
