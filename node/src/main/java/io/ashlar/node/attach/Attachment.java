@@ -134,7 +134,7 @@ final class Attachment {
   int readAheadBytes;
 
   /** The last growth of the device that a controller waits for. Loop thread only. */
-  CompletableFuture<Void> growth = CompletableFuture.completedFuture(null);
+  DeviceSettings.Growth growth = DeviceSettings.Growth.NONE;
 
   /** The device that applies the limits now. Loop thread only. */
   private ThrottledDevice limiting;

@@ -11,7 +11,6 @@ import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.frontend.DeviceSpec;
-import io.ashlar.node.frontend.DeviceStalledException;
 import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.FrontEnd;
 import io.ashlar.node.frontend.fuse.DeviceBusyException;
@@ -20,7 +19,6 @@ import io.ashlar.node.frontend.fuse.FuseVolume;
 import io.ashlar.node.frontend.nbd.Exports;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.loop.PerLoop;
-import io.ashlar.node.mount.internal.PageCache;
 import io.ashlar.node.qos.FairScheduler;
 import io.ashlar.seal.VolumeKey;
 import io.grpc.Status;
@@ -59,6 +57,7 @@ public final class Attachments implements AutoCloseable {
   private final AttachmentNotes notes;
   private final AttachmentKeys keys;
   private final StallWatch stalls;
+  private final DeviceSettings settings;
 
   private final ExecutorService work =
       Executors.newCachedThreadPool(
@@ -110,6 +109,7 @@ public final class Attachments implements AutoCloseable {
     this.notes = notes;
     this.keys = keys;
     this.stalls = new StallWatch(context, frontEnd, attached, resuming);
+    this.settings = new DeviceSettings(context, frontEnd, attached, this::lock, this::findDevice);
   }
 
   /**
@@ -266,9 +266,7 @@ public final class Attachments implements AutoCloseable {
                 key,
                 deviceWaits,
                 this::fenced,
-                bytes -> {
-                  var _ = growInBackground(volume, bytes);
-                });
+                bytes -> settings.growInBackground(volume, bytes));
         notes.add(volume); // may fail: what is in the map has a coordinator
         attached.put(volume, current);
         current.open();
@@ -282,7 +280,7 @@ public final class Attachments implements AutoCloseable {
       ExposedDevice device = frontEnd.attach(spec);
       resuming.remove(volume);
       current.readAheadBytes = view.getReadAheadBytes();
-      tunePageCache(volume);
+      settings.tunePageCache(volume);
       return device;
     }
   }
@@ -422,23 +420,7 @@ public final class Attachments implements AutoCloseable {
    * @throws IOException if the volume is not attached, or the kernel does not take the size
    */
   ExposedDevice growDevice(VolumeId volume, long sizeBytes) throws IOException {
-    if (!awaitSize(volume, sizeBytes)) {
-      throw Status.UNAVAILABLE
-          .withDescription(
-              "volume %s cannot grow yet: its coordinator has not received the new size from a controller. Retry"
-                  .formatted(volume))
-          .asRuntimeException();
-    }
-    synchronized (lock(volume)) {
-      resizeDevice(volume, sizeBytes);
-      return findDevice(volume)
-          .orElseThrow(() -> new IOException("volume " + volume + " is not attached"));
-    }
-  }
-
-  private boolean awaitSize(VolumeId volume, long sizeBytes) {
-    Attachment current = attached.get(volume);
-    return current == null || current.awaitSize(sizeBytes);
+    return settings.grow(volume, sizeBytes);
   }
 
   /** Grows the device on a node whose front-end is FUSE. */
@@ -459,61 +441,7 @@ public final class Attachments implements AutoCloseable {
    */
   @Internal
   public CompletableFuture<Void> growAfterReplicas(VolumeId volume, long sizeBytes) {
-    Attachment current = attached.get(volume);
-    if (current == null || !current.replicaResized(sizeBytes)) {
-      return CompletableFuture.completedFuture(null);
-    }
-    boolean smaller = findDevice(volume).filter(it -> it.sizeBytes() < sizeBytes).isPresent();
-    CompletableFuture<Void> grown = growInBackground(volume, sizeBytes);
-    if (!smaller && current.growth.isDone()) {
-      // A change of parameters sends the present size, and must not wait for a stalled volume.
-      return CompletableFuture.completedFuture(null);
-    }
-    current.growth = grown;
-    return grown;
-  }
-
-  private CompletableFuture<Void> growInBackground(VolumeId volume, long sizeBytes) {
-    CompletableFuture<Void> grown = new CompletableFuture<>();
-    context.inBackground(
-        () -> {
-          try {
-            growIfAttached(volume, sizeBytes);
-          } catch (IOException e) {
-            LOG.warn("event=resize_failed volume={} reason=\"{}\"", volume, e.getMessage());
-            if (e instanceof DeviceStalledException) {
-              grown.completeExceptionally(e);
-            }
-          } finally {
-            grown.complete(null);
-          }
-        });
-    return grown;
-  }
-
-  /** Not while the device is made or taken down. */
-  private void growIfAttached(VolumeId volume, long sizeBytes) throws IOException {
-    while (!awaitSize(volume, sizeBytes)) {
-      if (work.isShutdown()) {
-        return;
-      }
-    }
-    synchronized (lock(volume)) {
-      resizeDevice(volume, sizeBytes);
-    }
-  }
-
-  /** Some kernels reset the read-ahead of an NBD device with its size. */
-  private void resizeDevice(VolumeId volume, long sizeBytes) throws IOException {
-    frontEnd.resize(volume, sizeBytes);
-    tunePageCache(volume);
-  }
-
-  private void tunePageCache(VolumeId volume) {
-    Optional<? extends ExposedDevice> device = findDevice(volume);
-    if (device.isPresent() && device.get().isKernelDevice()) {
-      PageCache.tune(device.get().devicePath(), attached.get(volume).readAheadBytes);
-    }
+    return settings.growAfterReplicas(volume, sizeBytes);
   }
 
   private Object lock(VolumeId volume) {
