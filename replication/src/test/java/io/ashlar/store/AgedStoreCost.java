@@ -6,15 +6,16 @@ import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import io.ashlar.store.ReplicaStore.Result;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
 /**
- * Counts the disk requests of an aged store in virtual time, for docs/speed.md. Each argument is an
+ * Counts the disk requests of an aged store in virtual time, for docs/speed.md. Each cell is an
  * {@link AgedCell}, such as {@code "full=70 ratio=4 snapshots=24 run=write,mix"}, and takes about
  * 20 CPU seconds. {@code run} lists write, mix, read, scan, commit, restart and the {@link
  * AgedWalks}.
  */
-public final class AgedStoreCost {
+final class AgedStoreCost {
   private static final int COMMITS = 8000;
   private static final int LOG_BLOCKS = 1024;
   private static final int SCANNED_EXTENTS = 500;
@@ -26,7 +27,7 @@ public final class AgedStoreCost {
     this.rig = rig;
   }
 
-  public static void main(String[] cells) throws IOException {
+  static void measure(List<String> cells) throws IOException {
     for (String cell : cells) {
       System.out.println("== " + cell);
       new AgedStoreCost(new AgedRig(new AgedCell(cell)).age()).run();

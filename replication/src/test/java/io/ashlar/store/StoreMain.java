@@ -1,6 +1,7 @@
 package io.ashlar.store;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
@@ -9,11 +10,16 @@ import java.util.function.LongConsumer;
  * {@code shadow FIRST SECONDS}, {@code damage FIRST COUNT}, {@code tight FIRST COUNT}, {@code pools
  * FIRST COUNT}, {@code kills SEED ROUNDS}, or {@code hunt SEEDS}, which does some of everything on
  * a simulated disk and says after how many seeds it found something. A failure names its seed.
+ * {@code aged CELL...} runs {@link AgedStoreCost}.
  */
 public final class StoreMain {
   private StoreMain() {}
 
   public static void main(String[] args) throws Exception {
+    if (args[0].equals("aged")) {
+      AgedStoreCost.measure(List.of(args).subList(1, args.length));
+      return;
+    }
     long first = Long.parseLong(args[1]);
     switch (args[0]) {
       case "hunt" -> hunt(first, Long.parseLong(args[2]), StoreMain::one);
