@@ -87,6 +87,7 @@ public final class CoordinatorMachine {
   private final EvictionPolicy eviction;
 
   private final RecordClient record;
+  private final Timing timing;
   private final Members members;
   private final SealRounds rounds;
   private final ResyncScheduler resyncs;
@@ -113,6 +114,7 @@ public final class CoordinatorMachine {
 
   public CoordinatorMachine(
       Opening opening, CoordinatorEffects effects, Timing timing, PayloadPool pool) {
+    this.timing = timing;
     VolumeId volume = opening.volume();
     this.opening = opening;
     this.generation = opening.generation();
@@ -144,6 +146,9 @@ public final class CoordinatorMachine {
     this.prepareResync = resyncs::prepareForSnapshot;
     context.sets().connect(resyncs);
 
+    if (opening.inUse()) {
+      members.resumeDevice();
+    }
     this.rounds = new SealRounds(record, members, self);
     this.eviction = new EvictionPolicy(context, timing, this::demand);
     this.reconfiguration =
@@ -365,6 +370,18 @@ public final class CoordinatorMachine {
 
   public List<LinkTiming> linkTimings() {
     return Arrays.stream(members.all()).map(it -> it.timing(context.now())).toList();
+  }
+
+  /** Whether it serves, and every in-sync replica responds in time and has renewed its lease. */
+  @Internal
+  public boolean isConnected() {
+    long now = context.now();
+    for (MemberLink link : members.all()) {
+      if (link.member().inSync() && (!link.lease().isValid(now) || link.isLate(now, timing))) {
+        return false;
+      }
+    }
+    return state() == CoordinatorState.SERVING;
   }
 
   public CoordinatorCounters counters() {

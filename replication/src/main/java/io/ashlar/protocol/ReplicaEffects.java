@@ -47,4 +47,10 @@ public interface ReplicaEffects {
   default Map<Snapshot, Boolean> sharedSnapshots(VolumeId volume) {
     return Map.of();
   }
+
+  /** The monotonic clock, for durations that end in a callback. */
+  @Internal
+  default long nanos() {
+    return 0;
+  }
 }

@@ -7,6 +7,7 @@ import io.ashlar.env.Link;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.internal.CloneLink;
 import io.ashlar.model.internal.Internal;
+import io.ashlar.protocol.internal.QueueTimer;
 import io.ashlar.protocol.internal.StopNotice;
 import io.ashlar.protocol.replica.BlockIo;
 import io.ashlar.protocol.replica.EpochGuard;
@@ -75,7 +76,12 @@ public final class ReplicaMachine {
     this.effects = effects;
     this.metaWriter = new MetaWriter(store);
     this.status = new ReplicaStatus(cluster, startId, host, store, metaWriter);
-    this.blockIo = new BlockIo(store, metaWriter, timing);
+    this.blockIo =
+        new BlockIo(
+            store,
+            metaWriter,
+            timing,
+            new QueueTimer(store, effects::nanos, effects::featureLevel));
     this.marker = new RunMarker(status, store, metaWriter, blockIo, effects);
     this.sessions = new SessionTable(status, store);
     this.lease = new LeaseGrantor(status, store, blockIo);

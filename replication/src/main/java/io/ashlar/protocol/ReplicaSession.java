@@ -9,6 +9,7 @@ import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.Internal;
+import io.ashlar.protocol.internal.Allowance;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;
@@ -55,12 +56,18 @@ public final class ReplicaSession {
   private long used;
   private long grantedAhead;
 
-  /** The new blocks that it has had from the reserve. */
-  private int allowanceUsed;
+  private final Allowance allowance;
+  private boolean hasAskedReserve;
 
   private boolean ended;
 
   public ReplicaSession(Link<Message> link, ReplicaStore store, CoordinatorRef from) {
+    this(link, store, from, new Allowance());
+  }
+
+  public ReplicaSession(
+      Link<Message> link, ReplicaStore store, CoordinatorRef from, Allowance allowance) {
+    this.allowance = allowance;
     this.link = link;
     this.store = store;
     this.from = from;
@@ -111,7 +118,7 @@ public final class ReplicaSession {
         store.unreserve(HEADROOM_BLOCKS);
         granted += step;
         grantedAhead += step;
-        allowanceUsed = Math.max(0, allowanceUsed - step);
+        allowance.restore(step);
       } else {
         step /= 2;
       }
@@ -129,6 +136,10 @@ public final class ReplicaSession {
       done(request.request(), Outcome.OK, 0);
       return;
     }
+    if (!hasAskedReserve && !request.resumed()) {
+      allowance.renew();
+    }
+    hasAskedReserve = true;
     // Retransmitted writes are applied without credit, but the coordinator counts them.
     long uncounted = Math.max(0, request.spent() - used);
     granted += uncounted;
@@ -138,13 +149,13 @@ public final class ReplicaSession {
         request.blocks(),
         (result, stored) -> {
           if (result == ReplicaStore.Result.OK && !ended) {
-            grantFor(stored);
+            grantFor(stored, request.resumed());
           }
           done(request.request(), Outcome.OK, 0);
         });
   }
 
-  private void grantFor(BlockRun stored) {
+  private void grantFor(BlockRun stored, boolean resumed) {
     List<Snapshot> snapshots = store.snapshots();
     long kept = snapshots.isEmpty() ? Version.NONE : snapshots.getLast().version();
     int added = 0;
@@ -160,21 +171,23 @@ public final class ReplicaSession {
     boolean reserved =
         added == 0
             ? store.reserve(missing, compressed ? SpaceUse.COPY : SpaceUse.OVERWRITE)
-            : reserveAllowance(missing, added);
+            : reserveAllowance(missing, added, resumed);
     if (reserved) {
       granted += missing;
     }
   }
 
-  private boolean reserveAllowance(int blocks, int added) {
-    int total = allowanceUsed + added;
+  private boolean reserveAllowance(int blocks, int added, boolean resumed) {
+    int total = allowance.usedBlocks() + added;
     int headroom = HEADROOM_BLOCKS + (total > ALLOWANCE_BLOCKS_MIN ? 3 * total : 0);
-    SpaceUse use = grantedAhead < CREDIT_WINDOW_BLOCKS ? SpaceUse.MOUNT : SpaceUse.ALLOWANCE;
+    // A restart forgets the allowance, so only a mount may take the space that resyncs need.
+    SpaceUse use =
+        !resumed && grantedAhead < CREDIT_WINDOW_BLOCKS ? SpaceUse.MOUNT : SpaceUse.ALLOWANCE;
     if (total > CREDIT_WINDOW_BLOCKS || !store.reserve(blocks + headroom, use)) {
       return false;
     }
     store.unreserve(headroom);
-    allowanceUsed = total;
+    allowance.use(added);
     return true;
   }
 

@@ -180,6 +180,12 @@ record BlamedStore(ReplicaStore store, Culprit culprit) implements ReplicaStore 
   }
 
   @Override
+  @Internal
+  public long deviceLatencyNanos() {
+    return store.deviceLatencyNanos();
+  }
+
+  @Override
   public long stalledNanos() {
     return store.stalledNanos();
   }

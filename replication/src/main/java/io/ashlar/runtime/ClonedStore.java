@@ -53,7 +53,19 @@ final class ClonedStore implements ReplicaStore {
     /** It needs a resync, or has not finished one. */
     INCOMPLETE,
     /** It lacks the snapshot, or is gone. */
-    GONE
+    GONE,
+    /** Its data is untouched, but this process never starts it. */
+    QUARANTINED;
+
+    /**
+     * Whether the source's content is not known yet, so that its clones wait and change nothing.
+     */
+    boolean isPending() {
+      return switch (this) {
+        case STARTING, QUARANTINED -> true;
+        case HERE, INCOMPLETE, GONE -> false;
+      };
+    }
   }
 
   /** Finds the source's replica, which can be replaced at any time. */
@@ -138,6 +150,12 @@ final class ClonedStore implements ReplicaStore {
   @Internal
   public boolean isBusyWithOthers() {
     return own.isBusyWithOthers();
+  }
+
+  @Override
+  @Internal
+  public long deviceLatencyNanos() {
+    return own.deviceLatencyNanos();
   }
 
   @Override
@@ -421,7 +439,7 @@ final class ClonedStore implements ReplicaStore {
   @Override
   public boolean isComplete() {
     SourceState state = sourceState();
-    return own.isComplete() && (state == SourceState.HERE || state == SourceState.STARTING);
+    return own.isComplete() && (state == SourceState.HERE || state.isPending());
   }
 
   @Override

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The clones in one pool, and the state of the replicas that they read. Loop thread only. */
 final class PoolClones implements ClonedStore.Sources {
@@ -32,12 +33,17 @@ final class PoolClones implements ClonedStore.Sources {
   private final Map<VolumeId, ReplicaMachine> machines;
   private final Map<VolumeId, ReplicaStore> stores;
   private final HydrationBudget budget;
+  private final Predicate<VolumeId> isQuarantined;
   private final Map<VolumeId, Clone> clones = new TreeMap<>();
   private final Map<VolumeId, SourceState> lastStates = new HashMap<>();
 
   /** The maps are the host's, and have all replicas of the pool. */
   PoolClones(
-      NodePorts ports, Map<VolumeId, ReplicaMachine> machines, Map<VolumeId, ReplicaStore> stores) {
+      NodePorts ports,
+      Map<VolumeId, ReplicaMachine> machines,
+      Map<VolumeId, ReplicaStore> stores,
+      Predicate<VolumeId> isQuarantined) {
+    this.isQuarantined = isQuarantined;
     this.ports = ports;
     this.machines = machines;
     this.stores = stores;
@@ -86,7 +92,7 @@ final class PoolClones implements ClonedStore.Sources {
     clones.forEach(
         (volume, clone) -> {
           SourceState state = clone.store.sourceState();
-          if (state == SourceState.STARTING
+          if (state.isPending()
               || !clone.machine.ready()
               || clone.machine.meta().source().isEmpty()) {
             return;
@@ -124,10 +130,13 @@ final class PoolClones implements ClonedStore.Sources {
     return find(volume)
         .flatMap(it -> it.machine.meta().source())
         .filter(
-            it ->
-                state(it) == SourceState.STARTING
-                    || (it.isShared() && state(it) == SourceState.INCOMPLETE))
+            it -> state(it).isPending() || (it.isShared() && state(it) == SourceState.INCOMPLETE))
         .isPresent();
+  }
+
+  boolean readsQuarantined(VolumeId volume) {
+    Clone clone = clones.get(volume);
+    return clone != null && clone.store.sourceState() == SourceState.QUARANTINED;
   }
 
   boolean isDeferred(VolumeId volume) {
@@ -151,7 +160,7 @@ final class PoolClones implements ClonedStore.Sources {
                 .meta()
                 .source()
                 .filter(it -> it.volume().equals(volume) && !wanted.contains(it.snapshot()))
-                .filter(it -> state(it) == SourceState.HERE || state(it) == SourceState.STARTING)
+                .filter(it -> state(it) == SourceState.HERE || state(it).isPending())
                 .ifPresent(
                     it -> {
                       retained.add(it);
@@ -192,6 +201,9 @@ final class PoolClones implements ClonedStore.Sources {
     ReplicaMachine machine = machines.get(source.volume());
     if (machine == null) {
       return SourceState.GONE;
+    }
+    if (isQuarantined.test(source.volume()) || below == SourceState.QUARANTINED) {
+      return SourceState.QUARANTINED;
     }
     if (!machine.ready() || below == SourceState.STARTING) {
       return SourceState.STARTING;

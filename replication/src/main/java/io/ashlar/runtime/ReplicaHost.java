@@ -115,7 +115,7 @@ public final class ReplicaHost {
     this.nodeStopping = hosts.isEmpty() ? new AtomicBoolean() : hosts.getFirst().nodeStopping;
     this.ports = ports;
     this.engine = engine;
-    this.clones = new PoolClones(ports, machines, stores);
+    this.clones = new PoolClones(ports, machines, stores, volume -> quarantined.test(volume));
     this.startId = ports.rng().nextLong() | 1;
     this.resyncBudget = new ResyncBudget(ports.timing(), ports.clock());
   }
@@ -127,6 +127,12 @@ public final class ReplicaHost {
   @Internal
   public void quarantine(Predicate<VolumeId> volumes) {
     quarantined = volumes;
+  }
+
+  /** Whether the replica is quarantined, or is a clone that reads one which is. */
+  @Internal
+  public boolean isQuarantined(VolumeId volume) {
+    return quarantined.test(volume) || clones.readsQuarantined(volume);
   }
 
   private void forEachRunning(Consumer<ReplicaMachine> action) {
@@ -213,7 +219,8 @@ public final class ReplicaHost {
   }
 
   /** Any thread. */
-  int featureLevel() {
+  @Internal
+  public int featureLevel() {
     return featureLevel.getAsInt();
   }
 
@@ -543,6 +550,11 @@ public final class ReplicaHost {
     @Override
     public int featureLevel() {
       return ReplicaHost.this.featureLevel();
+    }
+
+    @Override
+    public long nanos() {
+      return ports.clock().nanos();
     }
 
     @Override

@@ -169,6 +169,11 @@ public final class VolumeCoordinator implements BlockDevice {
     return Math.max(0, wait.endsAt() - now());
   }
 
+  @Internal
+  public VolumeId volume() {
+    return volume;
+  }
+
   public CoordinatorMachine machine() {
     return machine;
   }

@@ -370,6 +370,12 @@ public final class LogReplica implements ReplicaStore {
   }
 
   @Override
+  @Internal
+  public long deviceLatencyNanos() {
+    return io.deviceLatencyNanos();
+  }
+
+  @Override
   public long stalledNanos() {
     return owner.scheduler().device().stalledNanos();
   }

@@ -218,6 +218,12 @@ public interface ReplicaStore {
     return false;
   }
 
+  /** The highest {@link MonitoredDisk#latencyNanos} of the replica's disks. */
+  @Internal
+  default long deviceLatencyNanos() {
+    return 0;
+  }
+
   /** The highest {@link MonitoredDisk#stalledNanos} of the replica's disks. */
   default long stalledNanos() {
     return MonitoredDisk.IDLE;

@@ -51,6 +51,10 @@ final class BodyReader {
     in = body.order(ByteOrder.LITTLE_ENDIAN);
   }
 
+  boolean hasMore() {
+    return in.hasRemaining();
+  }
+
   void end() throws FrameException {
     require(!in.hasRemaining(), "%s bytes too many", in.remaining());
   }

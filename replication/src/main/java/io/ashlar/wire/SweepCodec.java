@@ -78,6 +78,9 @@ final class SweepCodec {
       }
       case Sweep.Reserve m -> {
         to.i64(m.firstBlock()).i32(m.blocks()).i64(m.spent());
+        if (m.resumed()) {
+          to.u8(1);
+        }
         yield Command.RESERVE;
       }
       case Sweep.Located m -> {
@@ -155,8 +158,13 @@ final class SweepCodec {
     long firstBlock = between(in, 0, ChangedExtents.END * EXTENT_BLOCKS - 1);
     int blocks = in.i32();
     require(blocks > 0 && blocks <= Sweep.Reserve.BLOCKS_MAX, "a write of %s blocks", blocks);
-    return new Sweep.Reserve(
-        request, epoch, firstBlock, blocks, between(in, 0, Long.MAX_VALUE / 2));
+    long spent = between(in, 0, Long.MAX_VALUE / 2);
+    boolean resumed = in.hasMore();
+    if (resumed) {
+      int flags = in.u8();
+      require(flags == 1, "flags %s", flags);
+    }
+    return new Sweep.Reserve(request, epoch, firstBlock, blocks, spent, resumed);
   }
 
   private static int window(BodyReader in) throws FrameException {

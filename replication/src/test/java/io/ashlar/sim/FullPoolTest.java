@@ -62,6 +62,29 @@ final class FullPoolTest {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void restartsDoNotRenewTheAllowanceOfTheVolumeThatFillsThePool(int restartedNode) {
+    LiveCluster cluster = cluster(128);
+    LiveVolume hog = cluster.volume(2);
+    long end = write(hog, 0, Long.MAX_VALUE);
+    LiveNode node = cluster.node(restartedNode);
+    long full = end;
+    for (int restart = 0; restart < 6; restart++) {
+      hog.flush();
+      hog.awaitRequests(30);
+      node.kill();
+      node.start();
+      if (hog.isAttachedTo(node)) {
+        hog.resume(node);
+      }
+      cluster.pass(5);
+      end = write(hog, end, Long.MAX_VALUE);
+    }
+    assertThat(end).isEqualTo(full);
+    assertThat(write(hog, 0, 1024)).as("overwrites").isEqualTo(1024);
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aResyncFreesWhatWasTrimmedBeforeItFillsThePool(boolean everyExtentKeepsABlock) {
     LiveCluster cluster = cluster(80);

@@ -52,6 +52,9 @@ final class LiveNode {
   /** Applies from the next start. */
   Predicate<VolumeId> quarantined = _ -> false;
 
+  /** What its link adds to each message, in each direction. */
+  long linkDelayNanos;
+
   /** May throw, as a bug would. The volume is null unless this node has accepted the link. */
   BiConsumer<VolumeId, Message> beforeSending = (_, _) -> {};
 
@@ -232,10 +235,16 @@ final class LiveNode {
       closed = true;
     }
 
+    private LiveNode node() {
+      return LiveNode.this;
+    }
+
     private void deliver(long bytes, Runnable arrival) {
       if (!closed) {
         peer.process.after(
-            skew + cluster.link.transmit(network, cluster.events.now(), bytes),
+            skew
+                + (node() == peer.node() ? 0 : linkDelayNanos + peer.node().linkDelayNanos)
+                + cluster.link.transmit(network, cluster.events.now(), bytes),
             () -> {
               if (!peer.closed) {
                 arrival.run();

@@ -25,6 +25,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.CloneLink;
 import io.ashlar.model.internal.ComparisonProgress;
+import io.ashlar.model.internal.MembershipValidation;
 import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.runtime.NodePorts;
@@ -156,6 +157,8 @@ final class LiveVolume implements RecordStore {
       Membership next,
       RecordStore.Callback done) {
     if (expected == revision && MembershipRules.refusal(caller, membership, next).isEmpty()) {
+      MembershipValidation.violation(next)
+          .ifPresent(it -> cluster.expect(false, "the record " + it));
       membership = next;
       revision++;
       read(volume, done);
@@ -214,6 +217,17 @@ final class LiveVolume implements RecordStore {
   void open(LiveNode node) {
     serving = false;
     change(old -> MembershipRules.attached(old, new Attachment(node.id, "boot")));
+    startCoordinator(node, false);
+  }
+
+  /** As the attached node's daemon does after a restart, for a device that has stayed. */
+  void resume(LiveNode node) {
+    serving = false;
+    startCoordinator(node, true);
+    cluster.await("resuming", 30, () -> serving);
+  }
+
+  private void startCoordinator(LiveNode node, boolean inUse) {
     NodePorts ports = node.ports(this);
     loop = ports.timers();
     coordinator =
@@ -223,7 +237,7 @@ final class LiveVolume implements RecordStore {
             id,
             OptionalLong.of(membership.generation()),
             Optional.empty(),
-            false,
+            inUse,
             new VolumeCoordinator.Listener() {
               @Override
               public void serving(VolumeView view) {

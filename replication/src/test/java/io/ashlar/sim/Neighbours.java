@@ -5,6 +5,7 @@ import io.ashlar.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
@@ -37,7 +38,11 @@ final class Neighbours {
   private final LiveCluster cluster;
 
   Neighbours(Liveness hardware) {
-    cluster = hardware.cluster(FeatureLevel.SUPPORTED, 0);
+    this(hardware, FeatureLevel.SUPPORTED);
+  }
+
+  Neighbours(Liveness hardware, int featureLevel) {
+    cluster = hardware.cluster(featureLevel, 0);
   }
 
   void runOne() {
@@ -99,6 +104,28 @@ final class Neighbours {
     writer.startLoad(4, () -> writer.write(0, LARGE_BLOCKS));
     cluster.pass(12);
     cluster.atMost("evictions", cluster.logged("member_removed"), 0);
+  }
+
+  /** A neighbour on the same disk excuses only the time that a request has waited for it. */
+  void slowReplicaIsEvicted(Consumer<LiveNode> slowDown) {
+    List<LiveVolume> volumes = List.of(cluster.volume(3), cluster.volume(3));
+    for (LiveVolume volume : volumes) {
+      int[] requests = {0};
+      volume.startLoad(
+          1,
+          () -> {
+            if (requests[0]++ % 2 == 0) {
+              volume.write(requests[0] % VOLUME_BLOCKS, 1);
+            } else {
+              volume.flush();
+            }
+          });
+    }
+    LiveNode slow = cluster.node(2);
+    slowDown.accept(slow);
+    cluster.await("the eviction", 25, () -> volumes.stream().noneMatch(it -> it.isInSync(slow)));
+    cluster.atMost("evictions", cluster.logged("member_removed"), volumes.size());
+    cluster.expect(cluster.logged("member_slow") > 0, "the replica has timed out instead");
   }
 
   /** What one queue may hold: 10 ms, and each neighbour's least work on a disk and on the wire. */

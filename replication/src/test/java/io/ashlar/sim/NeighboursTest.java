@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class NeighboursTest {
   private static Neighbours on(DiskProfile disk, LinkProfile link) {
@@ -24,9 +25,29 @@ final class NeighboursTest {
         .doesNotThrowAnyException();
   }
 
+  private static Neighbours at(int featureLevel) {
+    return new Neighbours(
+        new Liveness(new SimRng(1), DiskProfile.CONSUMER_SSD, LinkProfile.TEN_GIGABIT),
+        featureLevel);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {7, 8})
+  void loadAloneEvictsNoReplica(int featureLevel) {
+    assertThatCode(at(featureLevel)::loadEvictsNoReplica).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {7, 8})
+  void aNeighbourDoesNotExcuseASlowLink(int featureLevel) {
+    assertThatCode(
+            () -> at(featureLevel).slowReplicaIsEvicted(node -> node.linkDelayNanos = 150_000_000))
+        .doesNotThrowAnyException();
+  }
+
   @Test
-  void loadAloneEvictsNoReplica() {
-    assertThatCode(on(DiskProfile.CONSUMER_SSD, LinkProfile.TEN_GIGABIT)::loadEvictsNoReplica)
+  void aNeighbourDoesNotExcuseASlowDisk() {
+    assertThatCode(() -> at(8).slowReplicaIsEvicted(node -> node.disk.delaySyncs(180_000_000)))
         .doesNotThrowAnyException();
   }
 }

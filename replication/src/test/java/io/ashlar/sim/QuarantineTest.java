@@ -73,6 +73,8 @@ final class QuarantineTest {
     if (buggy == clone) {
       assertThat(node.host.retainForClones(victim.id(), List.of())).containsExactly(snapshot);
     }
+    assertThat(node.host.isQuarantined(clone.id())).as("the clone, or its source").isTrue();
+    assertThat(node.host.isQuarantined(healthy.id())).isFalse();
     long version = buggy.store(node).highestVersion();
     List.of(victim, clone, healthy).forEach(this::write);
     cluster.await("the healthy volume's resync", 120, () -> healthy.isInSync(node));

@@ -281,6 +281,9 @@ public final class SimCluster {
               });
     }
     events.runUntil(events.now() + SECOND);
+    if (workload == Workload.STANDING) {
+      new SimNeighbour(this, rng.fork("neighbour")).start();
+    }
     if (multiAttached()) {
       multiAttach.start();
     } else {
@@ -649,11 +652,11 @@ public final class SimCluster {
   }
 
   boolean balances() {
-    return workload == Workload.BALANCING || (alwaysCloned() && seed % 2 == 1);
+    return workload == Workload.BALANCING || (workload == Workload.CLONES && seed % 2 == 1);
   }
 
   boolean alwaysCloned() {
-    return workload == Workload.CLONES;
+    return workload == Workload.CLONES || (workload == Workload.STANDING && seed % 2 == 1);
   }
 
   SimBalance balance() {

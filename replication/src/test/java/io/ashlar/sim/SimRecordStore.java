@@ -7,6 +7,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.MembershipValidation;
 import io.ashlar.model.internal.PeerAdvice;
 import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.model.internal.VolumeNodes;
@@ -193,6 +194,10 @@ public final class SimRecordStore {
     boolean sameSet = next.inSync().equals(old.inSync());
     if (!sameSet && next.epoch() == old.epoch()) {
       throw new SimFailure("I1: the in-sync set changed within epoch " + old.epoch());
+    }
+    Optional<String> violation = MembershipValidation.violation(next);
+    if (violation.isPresent()) {
+      throw new SimFailure("the record " + violation.get());
     }
     if (next.inSync().isEmpty()) {
       throw new SimFailure("the in-sync set is empty");

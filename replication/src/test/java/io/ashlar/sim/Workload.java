@@ -22,6 +22,11 @@ enum Workload {
   WITHHOLDING(200_000_000),
   /** The same, and several nodes use the volume; odd seeds have three loops. */
   MULTI_ATTACH(250_000_000),
+  /**
+   * A neighbour keeps the disks busy; odd seeds have a clone with snapshots. See {@link
+   * SimNeighbour}.
+   */
+  STANDING(300_000_000),
   /** Nodes have several disks and balance them. */
   BALANCING(500_000_000),
   /** Other volumes compete for a small resync budget. */

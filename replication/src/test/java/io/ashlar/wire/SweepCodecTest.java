@@ -83,7 +83,8 @@ final class SweepCodecTest {
             bounds[8],
             new TreeMap<>(Map.of(bounds[0], random.nextLong(), bounds[3], random.nextLong()))),
         new FlushNotice(number(), 2, number(), number()),
-        new Sweep.Reserve(number(), 2, number(), 256, number()),
+        new Sweep.Reserve(number(), 2, number(), 256, number(), false),
+        new Sweep.Reserve(number(), 2, number(), 1, number(), true),
         new Sweep.Locate(number(), 2, number(), random.nextLong()),
         new Sweep.Located(
             number(),

@@ -124,6 +124,15 @@ public final class LinkGraph {
     return affects(from, to, LinkQuality::stallsWrites);
   }
 
+  /** Whether the only evidence against the link is that new connections fail. */
+  public boolean failsOnlyToConnect(NodeId from, NodeId to) {
+    return stallsWrites(from, to)
+        && bothEnds(from, to)
+            .noneMatch(
+                it ->
+                    it.isFlapping() || it.dropsLargeFrames() || (it.reachable() && it.isFaulty()));
+  }
+
   /** Like {@link #stallsWrites}, but packet loss of any degree counts. */
   public boolean delaysWrites(NodeId from, NodeId to) {
     return affects(from, to, LinkQuality::isFaulty);

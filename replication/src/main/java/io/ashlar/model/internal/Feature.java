@@ -169,6 +169,14 @@ public enum Feature {
   /** Reserve epochs, and snapshot numbers beyond 23 bits. */
   WIDE_COUNTERS(7),
 
+  /** Nodes report quarantined clones and working connections, and learn of an acknowledged loss. */
+  CAUSE_REPORTS(8),
+  /** A volume's record says when each replica left the in-sync set. */
+  EVICTION_TIMES(8),
+  /** Responses to writes and syncs say how long they waited for their turn on a shared disk. */
+  QUEUE_TIMES(8),
+  /** A request for the reserve of a full pool says that its device is not newly mounted. */
+  RESUMED_ALLOWANCE(8),
   /** A standby keeps its coordinator from one increment to the next. */
   RETAINED_COORDINATORS(7),
 

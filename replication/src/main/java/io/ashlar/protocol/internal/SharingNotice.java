@@ -11,5 +11,29 @@ public final class SharingNotice {
    */
   public static final long SHARED_AT_RENEWAL = -1;
 
+  /**
+   * From feature level 8, for a write or a sync: the bits from {@link #WAIT_SHIFT} on hold a wait.
+   */
+  private static final long MEASURED = 2;
+
+  private static final int WAIT_SHIFT = 8;
+
   private SharingNotice() {}
+
+  /** Adds how long the request has waited for its turn on a shared disk. */
+  public static long withWait(long detail, long nanos) {
+    return detail | MEASURED | Math.max(0, nanos / 1_000) << WAIT_SHIFT;
+  }
+
+  public static boolean hasWait(long detail) {
+    return detail > 0 && (detail & MEASURED) != 0;
+  }
+
+  public static long waitNanos(long detail) {
+    return hasWait(detail) ? (detail >>> WAIT_SHIFT) * 1_000 : 0;
+  }
+
+  public static long withoutWait(long detail) {
+    return hasWait(detail) ? detail & (MEASURED - 1) : detail;
+  }
 }

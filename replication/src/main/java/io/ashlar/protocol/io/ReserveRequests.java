@@ -41,7 +41,9 @@ final class ReserveRequests {
             context.epoch(),
             op.firstBlock,
             op.creditBlocks(),
-            member.credit().spentBlocks()),
+            member.credit().spentBlocks(),
+            context.members().isResumed(member)
+                && context.members().allSupport(Feature.RESUMED_ALLOWANCE.level())),
         next,
         context.now());
     return false;

@@ -1,5 +1,6 @@
 package io.ashlar.protocol.io;
 
+import io.ashlar.protocol.internal.SharingNotice;
 import io.ashlar.protocol.internal.SyncCoverage;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.state.CoordinatorContext;
@@ -38,7 +39,7 @@ final class SyncedVersions {
   boolean confirmed(Sent sent, Done done) {
     MemberLink member = sent.member();
     boolean coversStream =
-        done.detail() == SyncCoverage.EARLIER_WRITES
+        SharingNotice.withoutWait(done.detail()) == SyncCoverage.EARLIER_WRITES
             && writes.appliedBy(member.bit(), sent.streamed() + 1);
     long version = coversStream ? sent.streamed() : sent.watermark();
     if (isCurrent(sent) && !covers(member, version)) {

@@ -90,12 +90,16 @@ final class InflightRequests {
     }
   }
 
-  boolean isSharingNotice(Message response) {
-    return hasSharedDetail(response) && isWrite(byId.get(response.request()));
+  /** Whether it says that the disk is shared, but not how long the write has waited. */
+  boolean isUnmeasuredSharingNotice(Message response) {
+    return response instanceof Message.Done done
+        && done.detail() == SharingNotice.SHARED
+        && isWrite(byId.get(response.request()));
   }
 
   private static boolean hasSharedDetail(Message response) {
-    return response instanceof Message.Done done && done.detail() == SharingNotice.SHARED;
+    return response instanceof Message.Done done
+        && SharingNotice.withoutWait(done.detail()) == SharingNotice.SHARED;
   }
 
   private boolean isWrite(Entry entry) {

@@ -7,6 +7,7 @@ import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.internal.DiskProgress;
 import io.ashlar.protocol.internal.LinkTiming;
 import io.ashlar.protocol.internal.ReadLoad;
+import io.ashlar.protocol.internal.SharingNotice;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Sealed;
@@ -38,6 +39,7 @@ public final class MemberLink {
   private long connection;
   private boolean connecting;
   private boolean welcomed;
+  private int handshakes;
   private long openedAt;
   private long connectNotBefore;
   private long unreachableSince;
@@ -144,6 +146,7 @@ public final class MemberLink {
 
   void welcomed(Welcome welcome, long now) {
     welcomed = true;
+    handshakes++;
     absence.end();
     refusal = null;
     refusedAt = Long.MIN_VALUE;
@@ -193,6 +196,10 @@ public final class MemberLink {
 
   boolean isOn(Link<Message> candidate) {
     return link == candidate;
+  }
+
+  boolean hasReconnected() {
+    return handshakes > 1;
   }
 
   /** Whether the handshake has completed. */
@@ -246,9 +253,12 @@ public final class MemberLink {
 
   void received(Message response, long now) {
     lastResponseAt = now;
-    if (inflight.isSharingNotice(response)) {
-      latency.diskIsShared(now);
+    if (inflight.isUnmeasuredSharingNotice(response)) {
+      latency.diskIsShared(now, lease.roundTripNanos());
     }
+    // Only the handlers of writes and syncs use it.
+    latency.waited(
+        response instanceof Message.Done done ? SharingNotice.waitNanos(done.detail()) : 0);
     inflight.complete(response, now);
   }
 

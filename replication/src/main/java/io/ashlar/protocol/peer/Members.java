@@ -71,6 +71,8 @@ public final class Members {
   /** Sorted by replica id. Replaced on every update, so callers may cache by identity. */
   private MemberLink[] all = {};
 
+  private boolean deviceResumed;
+
   private final MemberLink[] bySlot = new MemberLink[SLOTS];
   private final LongSupplier requestIds = this::nextRequest;
   private long requests;
@@ -438,5 +440,17 @@ public final class Members {
       member.disconnected(now, timing.tick() * 2);
       listener.memberLost(member, now);
     }
+  }
+
+  /** The volume's device is older than this coordinator. */
+  @Internal
+  public void resumeDevice() {
+    deviceResumed = true;
+  }
+
+  /** Whether the volume's device is older than the connection to this member. */
+  @Internal
+  public boolean isResumed(MemberLink member) {
+    return deviceResumed || member.hasReconnected();
   }
 }

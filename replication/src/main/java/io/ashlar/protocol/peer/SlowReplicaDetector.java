@@ -1,6 +1,7 @@
 package io.ashlar.protocol.peer;
 
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Detects a fail-slow replica: one that responds within the timeout but consistently delays
@@ -53,12 +54,22 @@ public final class SlowReplicaDetector {
   }
 
   /**
-   * The replica's disk is healthy and shared. Its lag is then the volume's own backlog in a fair
-   * queue, and load alone must not evict it.
+   * The next response has waited this long in a fair queue, behind the volume's own backlog or for
+   * its turn. Load alone must not evict a replica, so only the rest of its lag counts.
    */
-  void diskIsShared(long now) {
-    writes.excusedUntil = now + EXCUSE;
-    flushes.excusedUntil = now + EXCUSE;
+  void waited(long nanos) {
+    writes.waitedNanos = nanos;
+    flushes.waitedNanos = nanos;
+  }
+
+  /**
+   * Below feature level 8 a replica reports no wait, so only the link's share of its lag counts.
+   */
+  void diskIsShared(long now, long roundTripNanos) {
+    for (LatencyWindow window : List.of(writes, flushes)) {
+      window.sharedUntil = now + EXCUSE;
+      window.roundTripNanos = roundTripNanos;
+    }
   }
 
   /** Whether most responses in the last window were late. */
@@ -114,7 +125,9 @@ public final class SlowReplicaDetector {
     private long since = Long.MIN_VALUE;
     private int responses;
     private int late;
-    private long excusedUntil = Long.MIN_VALUE;
+    private long waitedNanos;
+    private long sharedUntil = Long.MIN_VALUE;
+    private long roundTripNanos;
     private boolean mostAreLate;
 
     /**
@@ -125,7 +138,7 @@ public final class SlowReplicaDetector {
         since = now;
       }
       responses++;
-      if (isLast && fanOut.responded && isLate(fanOut, now) && now >= excusedUntil) {
+      if (isLast && fanOut.responded && isLate(fanOut, now)) {
         late++;
       }
       fanOut.responded = true;
@@ -135,9 +148,11 @@ public final class SlowReplicaDetector {
       }
     }
 
-    private static boolean isLate(FanOut fanOut, long now) {
+    private boolean isLate(FanOut fanOut, long now) {
       long others = fanOut.respondedAt - fanOut.at;
-      return now - fanOut.respondedAt >= Math.max(LATE, LATE_FACTOR * others);
+      long lag = now - fanOut.respondedAt;
+      long unexplained = now < sharedUntil ? Math.min(lag, roundTripNanos) : lag - waitedNanos;
+      return unexplained >= Math.max(LATE, LATE_FACTOR * others);
     }
 
     private void closeWindow(long now) {

@@ -8,6 +8,7 @@ import io.ashlar.model.Version;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.internal.QueueTimer;
 import io.ashlar.protocol.internal.SharingNotice;
 import io.ashlar.protocol.internal.SyncCoverage;
 import io.ashlar.store.ReplicaStore;
@@ -38,6 +39,7 @@ public final class BlockIo {
   private final ReplicaStore store;
   private final MetaWriter metaWriter;
   private final Timing timing;
+  private final QueueTimer queueTimer;
 
   private long watermark;
   private long durableVersion;
@@ -61,6 +63,11 @@ public final class BlockIo {
   private long lastSyncAt;
 
   public BlockIo(ReplicaStore store, MetaWriter metaWriter, Timing timing) {
+    this(store, metaWriter, timing, QueueTimer.none(store));
+  }
+
+  public BlockIo(ReplicaStore store, MetaWriter metaWriter, Timing timing, QueueTimer queueTimer) {
+    this.queueTimer = queueTimer;
     this.store = store;
     this.metaWriter = metaWriter;
     this.timing = timing;
@@ -224,10 +231,11 @@ public final class BlockIo {
   /** Returns an apply's completion callback. */
   private ReplicaStore.Callback applying(
       ReplicaSession session, long request, boolean late, Runnable endApply) {
+    long startedAt = queueTimer.start();
     ReplicaStore.Callback callback =
         result -> {
           if (result == Result.OK && store.isBusyWithOthers()) {
-            session.done(request, Outcome.OK, SharingNotice.SHARED);
+            session.done(request, Outcome.OK, queueTimer.withWait(SharingNotice.SHARED, startedAt));
           } else {
             respond(session, request, result);
           }
@@ -301,19 +309,24 @@ public final class BlockIo {
 
   public void sync(ReplicaSession session, Sync sync, boolean trusted) {
     noteWatermark(sync.watermark());
+    long startedAt = queueTimer.start();
     if (applyingBlocks > AWAITED_BLOCKS_MAX) {
-      syncFor(session, sync, trusted, SyncCoverage.ACKNOWLEDGED_WRITES);
+      syncFor(session, sync, trusted, SyncCoverage.ACKNOWLEDGED_WRITES, startedAt);
     } else {
-      afterEarlier(() -> syncFor(session, sync, trusted, SyncCoverage.EARLIER_WRITES));
+      afterEarlier(() -> syncFor(session, sync, trusted, SyncCoverage.EARLIER_WRITES, startedAt));
     }
   }
 
-  private void syncFor(ReplicaSession session, Sync sync, boolean trusted, long coverage) {
+  private void syncFor(
+      ReplicaSession session, Sync sync, boolean trusted, long coverage, long startedAt) {
     syncStore(
         trusted,
         result -> {
           if (result == Result.OK) {
-            session.done(sync.request(), Outcome.OK, coverage);
+            session.done(
+                sync.request(),
+                Outcome.OK,
+                store.isBusyWithOthers() ? queueTimer.withWait(coverage, startedAt) : coverage);
           } else {
             respond(session, sync.request(), result);
           }

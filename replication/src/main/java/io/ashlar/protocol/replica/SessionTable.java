@@ -5,6 +5,7 @@ import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.ReplicaSession;
+import io.ashlar.protocol.internal.Allowance;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Hello;
@@ -26,6 +27,7 @@ public final class SessionTable {
   private final ReplicaStatus status;
   private final ReplicaStore store;
   private final List<ReplicaSession> sessions = new ArrayList<>();
+  private final Allowance allowance = new Allowance();
 
   public SessionTable(ReplicaStatus status, ReplicaStore store) {
     this.status = status;
@@ -55,7 +57,7 @@ public final class SessionTable {
     if (from != null) {
       endSessions(older -> older.isOf(from.instance()));
     }
-    ReplicaSession session = new ReplicaSession(link, store, from);
+    ReplicaSession session = new ReplicaSession(link, store, from, allowance);
     sessions.add(session);
     session.send(
         new Welcome(

@@ -259,6 +259,11 @@ public final class Engine {
     return scheduler.sharing().explainsDelay() && node.reportsSharing();
   }
 
+  @Internal
+  public long deviceLatencyNanos() {
+    return scheduler.device().latencyNanos();
+  }
+
   private void wakeWriters() {
     foreground.pump();
     gcStream.pump();

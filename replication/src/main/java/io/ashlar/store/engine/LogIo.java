@@ -88,6 +88,11 @@ public final class LogIo implements ReplicaIo {
     return engine.isBusyWithOthers();
   }
 
+  @Internal
+  public long deviceLatencyNanos() {
+    return engine.deviceLatencyNanos();
+  }
+
   public long freeBlocks() {
     return budget.freeBlocks(engine.reclaimer.units());
   }

@@ -28,6 +28,7 @@ public final class MonitoredDisk extends ForwardingDisk {
   private static final long SLOW_NANOS = 250_000_000;
 
   private static final long SLOW_MEMORY_NANOS = 1_000_000_000;
+  private static final int AVERAGED_REQUESTS = 8;
 
   /** The unfinished requests that began in one tick. */
   private static final class Cohort {
@@ -46,6 +47,8 @@ public final class MonitoredDisk extends ForwardingDisk {
   private long now;
   private long completedAt;
   private long slowUntil;
+  private long writeNanos;
+  private long syncNanos;
   private long syncs;
   private boolean ticking;
   private boolean closed;
@@ -100,6 +103,23 @@ public final class MonitoredDisk extends ForwardingDisk {
   /** Whether it has served all of its recent requests promptly. */
   boolean isResponsive() {
     return now >= slowUntil && oldestNanos() < SLOW_NANOS;
+  }
+
+  /** The moving average of its latency for writes or for syncs, whichever is higher. */
+  public long latencyNanos() {
+    return Math.max(writeNanos, syncNanos);
+  }
+
+  private Disk.Callback averaged(boolean sync, Disk.Callback done) {
+    long startedAt = now;
+    return errno -> {
+      if (sync) {
+        syncNanos += (now - startedAt - syncNanos) / AVERAGED_REQUESTS;
+      } else {
+        writeNanos += (now - startedAt - writeNanos) / AVERAGED_REQUESTS;
+      }
+      done.done(errno);
+    };
   }
 
   boolean isClosed() {
@@ -159,24 +179,24 @@ public final class MonitoredDisk extends ForwardingDisk {
 
   @Override
   public void write(long offsetBytes, ByteBuffer from, Disk.Callback done) {
-    super.write(offsetBytes, from, observed(done));
+    super.write(offsetBytes, from, observed(averaged(false, done)));
   }
 
   @Override
   public void writeSynced(long offsetBytes, ByteBuffer from, Disk.Callback done) {
     syncs++;
-    super.writeSynced(offsetBytes, from, observed(done));
+    super.writeSynced(offsetBytes, from, observed(averaged(true, done)));
   }
 
   @Override
   public void writeVectored(long offsetBytes, ByteBuffer[] parts, Disk.Callback done) {
-    super.writeVectored(offsetBytes, parts, observed(done));
+    super.writeVectored(offsetBytes, parts, observed(averaged(false, done)));
   }
 
   @Override
   public void sync(Disk.Callback done) {
     syncs++;
-    super.sync(observed(done));
+    super.sync(observed(averaged(true, done)));
   }
 
   /** Not timed: a healthy device may take far longer for it than for a transfer. */

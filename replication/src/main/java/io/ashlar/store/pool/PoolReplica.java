@@ -616,6 +616,16 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   @Override
+  @Internal
+  public long deviceLatencyNanos() {
+    long highest = 0;
+    for (LogReplica part : parts.all()) {
+      highest = Math.max(highest, part.deviceLatencyNanos());
+    }
+    return highest;
+  }
+
+  @Override
   public long stalledNanos() {
     return parts.all().stream()
         .mapToLong(LogReplica::stalledNanos)

@@ -96,8 +96,9 @@ public sealed interface Sweep extends Message {
    * response is {@link Message.Done}.
    *
    * @param spent the credit that the coordinator has used on this connection
+   * @param resumed the device is older than this connection; from feature level 8
    */
-  record Reserve(long request, int epoch, long firstBlock, int blocks, long spent)
+  record Reserve(long request, int epoch, long firstBlock, int blocks, long spent, boolean resumed)
       implements Request {
     public static final int BLOCKS_MAX = 256;
   }
