@@ -117,6 +117,17 @@ test("each remedy's button does what its command does", async ({ page }) => {
   }
 });
 
+test("a remedy that gives up data is a step away", async ({ page }) => {
+  const status = statusWith(["volume delete vol-a", "node drain n"]);
+  const [deletion] = status.findings[0]?.actions ?? [];
+  Object.assign(deletion ?? {}, { warning: "Only if no replica can return." });
+  await open(page, "", { "/status": status });
+  await expect(button(page, "Drain n")).toBeVisible();
+  await expect(button(page, "Delete volume")).toBeHidden();
+  await page.getByText("Last resorts").click();
+  await expect(button(page, "Delete volume")).toBeVisible();
+});
+
 test("a remedy that is unknown, outdated or up to Kubernetes says so", async ({ page }) => {
   await open(page, "", { "/status": statusWith(["volume mend a", "trash purge gone", "volume delete vol-pvc-1"]) });
   await expect(page.getByText("ashlar volume mend a")).toBeVisible();

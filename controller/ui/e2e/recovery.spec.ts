@@ -20,8 +20,13 @@ async function look(page: Page, name: string) {
   await page.setViewportSize(DESKTOP);
 }
 
-const applyRemedy = (page: Page, name: string) =>
-  region(page, "Health").getByRole("button", { name, exact: true }).first().click(SLOW);
+async function applyRemedy(page: Page, name: string) {
+  const health = region(page, "Health");
+  const remedy = health.getByRole("button", { name, exact: true, includeHidden: true }).first();
+  await remedy.waitFor({ state: "attached", ...SLOW });
+  if (await remedy.isHidden()) await remedy.locator("xpath=ancestor::details/summary").click();
+  await remedy.click(SLOW);
+}
 
 async function confirm(page: Page, verb: string, typed?: string) {
   if (typed) await page.getByLabel("to confirm").fill(typed);

@@ -130,8 +130,25 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
   }
 }
 
+/** An action with a warning gives up data, so it is folded away behind the finding's own advice. */
+export function Remedies({ actions }: { actions: Action[] }) {
+  const remedies = (listed: Action[]) => listed.map((action) => <Remedy key={action.command} action={action} />);
+  const lastResorts = actions.filter((action) => action.warning);
+  return (
+    <>
+      {remedies(actions.filter((action) => !action.warning))}
+      {lastResorts.length > 0 && (
+        <details class="changes">
+          <summary>Last resorts</summary>
+          {remedies(lastResorts)}
+        </details>
+      )}
+    </>
+  );
+}
+
 /** A verb from a newer controller has only its command. */
-export function Remedy({ action }: { action: Action }) {
+function Remedy({ action }: { action: Action }) {
   const [label, opens] = remedyFor(action) ?? [];
   return (
     <>

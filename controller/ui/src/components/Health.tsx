@@ -1,4 +1,4 @@
-import { Remedy } from "../actions/remedies";
+import { Remedies } from "../actions/remedies";
 import type { Status } from "../api/types";
 import { capitalize, count, sentence } from "../model/format";
 import { href } from "../model/route";
@@ -30,9 +30,7 @@ export function Health({ status }: { status: Status }) {
                       <Command text={finding.command} />
                     )}
                 </p>
-                {finding.actions?.map((action) => (
-                  <Remedy key={action.command} action={action} />
-                ))}
+                <Remedies actions={finding.actions ?? []} />
                 <div class="links">
                   {finding.volumes.slice(0, VOLUMES_SHOWN).map((volume) => (
                     <VolumeLink key={volume.id} {...volume} />

@@ -24,6 +24,7 @@ const DISK_TONES: Partial<Record<Disk["state"], Tone>> = {
   failed: "critical",
   stalled: "critical",
   "left-out": "warning",
+  quarantined: "warning",
 };
 
 function DiskRow({ disk, managing }: { disk: Disk; managing: boolean }) {

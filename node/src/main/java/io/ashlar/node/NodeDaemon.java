@@ -3,6 +3,7 @@ package io.ashlar.node;
 import io.ashlar.model.internal.Feature;
 import io.ashlar.node.admin.DisksService;
 import io.ashlar.node.internal.health.NewDiskNotes;
+import io.ashlar.node.internal.network.ConnectedVolumes;
 import io.ashlar.node.kubelet.RegistrationOptions;
 import io.ashlar.node.pool.Opening;
 import io.ashlar.node.rehearsal.Rehearsal;
@@ -75,7 +76,8 @@ final class NodeDaemon implements AutoCloseable {
     beforeServing.run();
     this.engine = new Engine(node, cluster, opened, telemetry.problems);
     this.devices = new VolumeDevices(node, cluster.controller, engine, telemetry.metrics);
-    cluster.network.start(engine::listen, cluster.controller::advertise);
+    cluster.network.start(
+        engine::listen, cluster.controller::advertise, new ConnectedVolumes(engine.coordinators));
     LOG.info("event=codecs_loaded {}", codecs.result());
     devices.attachments.resume(RESUME_TIMEOUT);
     engine.awaitPools();

@@ -33,6 +33,15 @@ final class AgentStatus {
     return new AgentException(kind, node, what, why, failed);
   }
 
+  /** A node reports a target's failure with other codes, but a target that hangs times out too. */
+  static boolean isNodeFailure(StatusRuntimeException failed, boolean nodeIsReachable) {
+    return switch (failed.getStatus().getCode()) {
+      case UNAVAILABLE, CANCELLED -> true;
+      case DEADLINE_EXCEEDED -> !nodeIsReachable;
+      default -> false;
+    };
+  }
+
   /** For a disk operation, whose refusal goes to the operator. */
   static RefusedException diskRefusal(NodeId node, StatusRuntimeException failed) {
     String reason = failed.getStatus().getDescription();

@@ -92,7 +92,8 @@ final class ControlMapping {
             ImmutableLongArray.copyOf(info.getReclaimableBytesList())),
         DiskClass.orDefault(info.getPool()).intern(),
         info.getNeedsSource(),
-        versions(info));
+        versions(info),
+        info.getQuarantined());
   }
 
   private static Optional<ReplicaVersions> versions(ReplicaInfo info) {

@@ -8,6 +8,8 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.PeerAdvice;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Tells a coordinator whether a silent replica's node or its own is at fault. Does not block. */
 record CoordinatorAdvisor(NodeDirectory nodes) {
@@ -20,6 +22,15 @@ record CoordinatorAdvisor(NodeDirectory nodes) {
         volume.operations().expanding().isPresent()
             && membership.members().stream()
                 .anyMatch(it -> it.inSync() && !nodes.isReachable(it.node()));
+    if (new VolumeHealthView(nodes).links(volume).worksOnOldConnections()) {
+      // An evicted replica could not reconnect.
+      return new PeerAdvice(
+          replicas.stream()
+              .filter(node -> isDown(node) || hasHungDisk(membership, node))
+              .collect(Collectors.toSet()),
+          Set.of(),
+          operationWaits);
+    }
     return membership
         .coordinator()
         .map(

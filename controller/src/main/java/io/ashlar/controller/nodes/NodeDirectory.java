@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.internal.health.NodeLiveness;
 import io.ashlar.controller.internal.health.Observations;
+import io.ashlar.controller.internal.health.PoolCondition;
 import io.ashlar.controller.internal.health.ReportedDependencies;
 import io.ashlar.controller.internal.health.StartRefusals;
 import io.ashlar.controller.internal.ports.ClusterTime;
@@ -25,6 +26,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.Internal;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -288,10 +290,28 @@ public final class NodeDirectory implements NodeLiveness {
         && known.node().pools().stream().allMatch(PoolState::failed);
   }
 
-  /** Whether the member's node says that no disk of the member's class works. */
+  /** Whether the member's node says that all disks of the member's class have failed. */
   public boolean hasFailedPool(Member member) {
-    return hasOnlyFailedPools(member.node())
-        || failedClasses(member.node()).contains(member.pool());
+    return poolCondition(member.node(), member.pool()) == PoolCondition.FAILED;
+  }
+
+  @Internal
+  public PoolCondition poolCondition(NodeId node, String diskClass) {
+    if (!hasOnlyFailedPools(node) && !failedClasses(node).contains(diskClass)) {
+      return PoolCondition.WORKING;
+    }
+    if (observations().quarantines().hasPool(node, diskClass)) {
+      return PoolCondition.QUARANTINED;
+    }
+    return observations().awaitsFirstHeartbeat(node)
+        ? PoolCondition.UNEXPLAINED
+        : PoolCondition.FAILED;
+  }
+
+  /** Whether a call has failed because of the node, and not because of what it was asked to do. */
+  @Internal
+  public boolean isAtFault(NodeId node, StatusRuntimeException failed) {
+    return AgentStatus.isNodeFailure(failed, isReachable(node));
   }
 
   /** The disk classes of which the node says that no disk works. */

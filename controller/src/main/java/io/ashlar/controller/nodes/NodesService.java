@@ -1,5 +1,6 @@
 package io.ashlar.controller.nodes;
 
+import com.google.common.base.Ascii;
 import io.ashlar.control.internal.network.LinkMapping;
 import io.ashlar.control.v1.ClaimName;
 import io.ashlar.control.v1.ClaimReport;
@@ -37,10 +38,12 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** control/v1 Nodes. Refusals are thrown; the server's interceptor answers them. */
 public final class NodesService extends NodesGrpc.NodesImplBase {
 
+  private static final int CONNECTED_VOLUMES_MAX = 1024;
   private static final int NETWORK_LENGTH_MAX = 256;
 
   private final NodeDirectory nodes;
@@ -293,7 +296,11 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                 request.getPoolsCount() > 0,
                 LinkMapping.links(network),
                 network.getReachesPeer(),
-                missing.substring(0, Math.min(missing.length(), NETWORK_LENGTH_MAX))));
+                missing.substring(0, Math.min(missing.length(), NETWORK_LENGTH_MAX)),
+                network.getConnectedVolumesList().stream()
+                    .limit(CONNECTED_VOLUMES_MAX)
+                    .collect(Collectors.toSet()),
+                Ascii.truncate(network.getSocketError(), NETWORK_LENGTH_MAX, "")));
   }
 
   private Optional<ClaimName> claimOf(String volumeId, NodeId caller) {

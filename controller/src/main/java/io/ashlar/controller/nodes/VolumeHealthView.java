@@ -26,7 +26,7 @@ public record VolumeHealthView(NodeDirectory nodes) {
   }
 
   public VolumeLinks links(VolumeRecord record) {
-    return new VolumeLinks(record, nodes.connectivity().links(), nodes::isReachable);
+    return VolumeLinks.of(record, nodes.connectivity(), nodes::isReachable);
   }
 
   /** A hung disk is the better explanation of a stall, and shows before any request waits. */
@@ -65,6 +65,12 @@ public record VolumeHealthView(NodeDirectory nodes) {
     return nodes.observations().presence(member).isDefect();
   }
 
+  /** Whether its node has reported nothing that keeps this replica from serving. */
+  @Internal
+  public boolean mayServe(Member member) {
+    return nodes.observations().presence(member).mayServe();
+  }
+
   /** Whether its node runs without this replica, or without a disk that it needs. */
   @Internal
   public boolean isQuarantined(Member member) {
@@ -84,8 +90,7 @@ public record VolumeHealthView(NodeDirectory nodes) {
         .anyMatch(
             member ->
                 nodes.isHeard(member.node())
-                    && !isDefective(member)
-                    && !isQuarantined(member)
+                    && mayServe(member)
                     && !nodes.dependencies().isStalled(member));
   }
 }

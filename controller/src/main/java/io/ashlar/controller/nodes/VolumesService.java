@@ -21,6 +21,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.EvictionTime;
 import io.ashlar.controller.state.internal.RecordValidation;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
@@ -117,10 +118,12 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
             reason -> {
               throw new RefusedException(Kind.WRONG_STATE, "volume %s: %s", record.id(), reason);
             });
-    Optional<Versioned<VolumeRecord>> swapped =
-        volumes.swap(
-            current,
-            SnapshotChanges.recorded(record, next, nodes.time().epochMillis()).withoutDrained());
+    long now = nodes.time().epochMillis();
+    VolumeRecord changed = SnapshotChanges.recorded(record, next, now).withoutDrained();
+    if (volumes.allows(Feature.EVICTION_TIMES)) {
+      changed = EvictionTime.recorded(record.membership(), changed, now);
+    }
+    Optional<Versioned<VolumeRecord>> swapped = volumes.swap(current, changed);
     if (swapped.isPresent()) {
       logChange(record, next, caller);
     }

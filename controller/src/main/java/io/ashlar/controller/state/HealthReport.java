@@ -82,6 +82,9 @@ public record HealthReport(
     if (has(VolumeFault.Kind.DATA_LOST) && (state == State.HEALTHY || impaired())) {
       return Optional.of(VolumeFault.Kind.DATA_LOST);
     }
+    if (has(VolumeFault.Kind.QUARANTINED) && impaired() && available == 0) {
+      return Optional.of(VolumeFault.Kind.QUARANTINED);
+    }
     return Stream.of(
             VolumeFault.Kind.REPLICAS_DIFFER,
             VolumeFault.Kind.QUARANTINED,

@@ -2,6 +2,8 @@ package io.ashlar.controller.state;
 
 import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.controller.state.internal.OriginalClaim;
+import io.ashlar.controller.state.internal.RecordValidation;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
@@ -172,9 +174,31 @@ public final class SnapshotChanges {
         next = MembershipRules.withoutSnapshot(next, snapshot.number());
       }
     }
-    return next.equals(record.membership())
-        ? record
-        : record.withMembership(next).withSnapshots(record.snapshots().withDeletionUntold(true));
+    return withoutMootRollback(
+        next.equals(record.membership())
+            ? record
+            : record
+                .withMembership(next)
+                .withSnapshots(record.snapshots().withDeletionUntold(true)));
+  }
+
+  /**
+   * A purged volume is never attached again, so its rollback does not keep the snapshot, and ends
+   * with it.
+   */
+  private static VolumeRecord withoutMootRollback(VolumeRecord record) {
+    if (record.visible() || record.trashed() || !RecordValidation.lacksRollbackSnapshot(record)) {
+      return record;
+    }
+    VolumeRecord released = RollbackJob.released(record);
+    Membership membership = released.membership();
+    return released
+        .withMembership(
+            membership.inUse()
+                ? membership.withRollback(0)
+                : MembershipRules.rollbackCancelled(membership))
+        .withRollbackJob(Optional.empty())
+        .withSnapshots(record.snapshots().withRollbackInDoubt(false));
   }
 
   /**

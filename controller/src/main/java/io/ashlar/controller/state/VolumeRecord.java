@@ -11,6 +11,7 @@ import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.state.internal.EvictionTime;
 import io.ashlar.controller.state.internal.FileSystemRepair;
 import io.ashlar.controller.state.internal.MemberGroup;
 import io.ashlar.controller.state.internal.Replacement;
@@ -73,7 +74,8 @@ public record VolumeRecord(
     @StoredAs(value = "rollbackJob", since = 4) Optional<RollbackJob> rollbackJob,
     @StoredAs(value = "replacement", since = 4) Optional<Replacement> replacement,
     @StoredAs(value = "comparison", since = 6) Optional<Comparison> comparison,
-    @StoredAs(value = "repair", since = 7) Optional<FileSystemRepair> repair)
+    @StoredAs(value = "repair", since = 7) Optional<FileSystemRepair> repair,
+    @StoredAs(value = "evictions", since = 8) List<EvictionTime> evictions)
     implements Indexed {
 
   public VolumeRecord {
@@ -90,6 +92,53 @@ public record VolumeRecord(
     replacement = Objects.requireNonNullElse(replacement, Optional.empty());
     comparison = Objects.requireNonNullElse(comparison, Optional.empty());
     repair = Objects.requireNonNullElse(repair, Optional.empty());
+    evictions = evictions == null ? List.of() : List.copyOf(evictions);
+  }
+
+  /** With no recorded eviction. */
+  public VolumeRecord(
+      VolumeId id,
+      VolumeSpec spec,
+      Membership membership,
+      FormatState format,
+      String fsType,
+      Optional<Publication> publication,
+      Operations operations,
+      Optional<WrappedKey> key,
+      SnapshotBook snapshots,
+      Optional<ContentSource> source,
+      Integer era,
+      Optional<Share> share,
+      Optional<DataLoss> loss,
+      Optional<TrashEntry> trash,
+      Optional<Rewind> rewind,
+      Optional<VolumeHistory> history,
+      Optional<RollbackJob> rollbackJob,
+      Optional<Replacement> replacement,
+      Optional<Comparison> comparison,
+      Optional<FileSystemRepair> repair) {
+    this(
+        id,
+        spec,
+        membership,
+        format,
+        fsType,
+        publication,
+        operations,
+        key,
+        snapshots,
+        source,
+        era,
+        share,
+        loss,
+        trash,
+        rewind,
+        history,
+        rollbackJob,
+        replacement,
+        comparison,
+        repair,
+        List.of());
   }
 
   /** With a file system that was never repaired. */
@@ -688,6 +737,11 @@ public record VolumeRecord(
     return with(copy -> copy.repair = Optional.of(next));
   }
 
+  @Internal
+  public VolumeRecord withEvictions(List<EvictionTime> next) {
+    return with(copy -> copy.evictions = next);
+  }
+
   private VolumeRecord with(Consumer<Builder> change) {
     Builder copy = new Builder();
     change.accept(copy);
@@ -715,6 +769,7 @@ public record VolumeRecord(
     Optional<Replacement> replacement = replacement();
     Optional<Comparison> comparison = comparison();
     Optional<FileSystemRepair> repair = repair();
+    List<EvictionTime> evictions = evictions();
 
     VolumeRecord build() {
       return new VolumeRecord(
@@ -737,7 +792,8 @@ public record VolumeRecord(
           rollbackJob,
           replacement,
           comparison,
-          repair);
+          repair,
+          evictions);
     }
   }
 }

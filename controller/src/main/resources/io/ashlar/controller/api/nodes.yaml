@@ -168,7 +168,7 @@ components:
         node: {type: string}
         id: {type: string, description: "Empty for a left-out path that holds none of the node's disks. A left-out disk with an id is missing or cannot be opened."}
         path: {type: string}
-        state: {enum: [in-use, draining, drained, failed, left-out, stalled]}
+        state: {enum: [in-use, draining, drained, failed, left-out, stalled, quarantined]}
         totalBytes: {type: integer}
         freeBytes: {type: integer}
         reservedBytes: {type: integer, description: "Held back for the index of future writes. The rest of what is not free is data."}

@@ -40,5 +40,5 @@ components:
         failure: {type: string}
         output: {type: string, description: "What the tool has printed, up to 256 KiB. Empty for a viewer, and once its node has restarted."}
     RepairState:
-      description: "Corrupt: a dry run has found errors, or the tool has left some."
+      description: "Corrupt: a dry run has found errors, or the tool has left some. Failed: there is no verdict, as after a failed request, or for a dry run with a journal that is not replayed."
       enum: [running, clean, repaired, corrupt, failed]

@@ -55,6 +55,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -185,6 +186,7 @@ final class CopyBench implements AutoCloseable {
             "a:2",
             0,
             ""));
+    nodes.observations().heartbeat(node(number), instance, OptionalLong.of(0));
     new ReplicaSurvey(cluster).survey(node(number));
   }
 
@@ -365,7 +367,8 @@ final class CopyBench implements AutoCloseable {
                           SnapshotSpace.UNKNOWN,
                           "default",
                           false,
-                          Optional.ofNullable(versions.get(node))))
+                          Optional.ofNullable(versions.get(node)),
+                          false))
               .toList());
     }
 

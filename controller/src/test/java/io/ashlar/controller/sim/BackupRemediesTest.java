@@ -164,6 +164,7 @@ final class BackupRemediesTest {
     nodes.getLast().wipe();
     nodes.getFirst().start();
 
+    administrator.accepts = it -> it.verb() != Action.Verb.BACKUP_RESTORE;
     administrator.repair();
 
     assertThat(site.world.counters).containsKey("advice_BACKUP_PROMOTE");

@@ -3,6 +3,7 @@ package io.ashlar.controller.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.SimController;
+import io.ashlar.controller.internal.status.Finding;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A volume with three replicas and a pod, beside one bad node or link. */
 final class LinkFaultsTest {
@@ -61,6 +63,20 @@ final class LinkFaultsTest {
     long before = claim.volume.writes;
     pass(3);
     assertThat(claim.volume.writes).isGreaterThan(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aVolumeStaysWhileOnlyNewConnectionsFail(boolean atItsNode) {
+    ModelNode attached = claim.podNode;
+    (atItsNode ? attached : peers().getFirst()).link.refusesNewConnections = true;
+    pass(120);
+    assertThat(claim.podNode).isSameAs(attached);
+    assertThat(inSync()).hasSize(3);
+    assertWrites();
+    assertThat(world.controllers.any().client().findings())
+        .noneMatch(it -> it.severity() == Finding.Severity.CRITICAL)
+        .anyMatch(it -> it.remedy().contains("Established connections work"));
   }
 
   @ParameterizedTest

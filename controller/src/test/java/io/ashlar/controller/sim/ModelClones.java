@@ -67,6 +67,7 @@ final class ModelClones extends ModelAgents {
     super.createReplica(member, volume, sizeBytes, view, source);
     ModelReplica replica = node.replicas.get(volume);
     replica.needsSource = true;
+    replica.base = Optional.of(base);
     replica.shares = source.get().isShared();
     boolean founding = view.inSync().contains(member.replica());
     if (founding) {

@@ -399,6 +399,7 @@ final class ModelCoordinator {
                 it -> it.pool.usedBytes() + bytes <= APPLICATION_LIMIT * it.pool.capacityBytes);
     volume.growthBytes = fits ? volume.growthBytes - bytes : 0;
     volume.writes++;
+    volume.writeMillis.put(volume.writes, world.loop.epochMillis());
     settled++;
     acknowledged = settled;
     node.machine.ifPresent(_ -> node.flushed.put(volume.id.value(), settled));

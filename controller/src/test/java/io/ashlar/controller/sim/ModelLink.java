@@ -28,6 +28,11 @@ final class ModelLink {
 
   Fault fault = Fault.NONE;
 
+  /**
+   * As when the daemon has no file descriptor left: probes fail, and established connections work.
+   */
+  boolean refusesNewConnections;
+
   /** The other end, for {@link Fault#ONE_PEER}. */
   ModelLink peer;
 
@@ -61,6 +66,9 @@ final class ModelLink {
   }
 
   LinkQuality measure(ModelLink other) {
+    if (refusesNewConnections || other.refusesNewConnections) {
+      return new LinkQuality(false, 0, 0, List.of(1), 0, false);
+    }
     return new LinkQuality(
         connectsTo(other),
         either(other, Fault.LOSS) ? 0.03 : 0,

@@ -14,6 +14,7 @@ import io.ashlar.controller.SimController;
 import io.ashlar.controller.internal.health.Inventory;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.internal.network.LinkQuality;
 import io.ashlar.internal.quarantine.CrashHistory;
@@ -22,6 +23,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.Feature;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -145,6 +147,14 @@ final class ModelNode {
     version = world.random.nextLong(1, Long.MAX_VALUE / 2);
     oldestBase = version;
     changedAt.clear();
+  }
+
+  /** The machine stays up. */
+  void restartDaemon() {
+    String boot = bootId;
+    stop();
+    start();
+    bootId = boot;
   }
 
   void newProcess() {
@@ -351,7 +361,22 @@ final class ModelNode {
         report.addLinks(LinkMapping.message(peer.id.value(), quality));
       }
     }
+    if (report.getLinksCount() > 0 && Feature.CAUSE_REPORTS.enabledAt(world.featureLevel)) {
+      world.records().stream()
+          .filter(this::isConnected)
+          .forEach(it -> report.addConnectedVolumes(it.id().value()));
+    }
     return report.build();
+  }
+
+  private boolean isConnected(VolumeRecord volume) {
+    ModelCoordinator coordinator = coordinators.get(volume.id());
+    return coordinator != null
+        && coordinator.isServing()
+        && volume.replicas().stream()
+            .filter(Member::inSync)
+            .map(it -> world.nodes.get(it.node()))
+            .allMatch(it -> it != null && reaches(it));
   }
 
   /** The first probe times out within four seconds, and the fourth marks the link as down. */

@@ -40,6 +40,9 @@ final class ModelReplica {
   boolean shardMissing;
   boolean needsSource;
 
+  /** The replica that it reads while it needs its source. */
+  Optional<ModelReplica> base = Optional.empty();
+
   /** A linked replica that has not begun to copy its source. */
   boolean shares;
 
@@ -67,7 +70,8 @@ final class ModelReplica {
   }
 
   boolean isQuarantined() {
-    return node.crashes.isQuarantined(Culprit.replica(volume.id));
+    return node.crashes.isQuarantined(Culprit.replica(volume.id))
+        || (needsSource && base.isPresent() && base.get().isQuarantined());
   }
 
   boolean isWhole() {
@@ -108,7 +112,8 @@ final class ModelReplica {
         SnapshotSpace.UNKNOWN,
         pool.diskClass,
         needsSource,
-        versions());
+        versions(),
+        isQuarantined());
   }
 
   Optional<ReplicaVersions> versions() {

@@ -21,7 +21,9 @@ enum Preset {
   EXPAND,
   QUARANTINES,
   CLOUD,
-  AGED;
+  AGED,
+  /** As the first, beneath {@link StandingConditions}. */
+  STANDING;
 
   /** A second one doubles the cost, and matters only where controllers fail over. */
   int controllers() {
@@ -30,7 +32,7 @@ enum Preset {
 
   Runnable scenario(ClusterRun run) {
     return switch (this) {
-      case ALL, PLACEMENT, CLASSES -> new RandomScenario(run)::run;
+      case ALL, STANDING, PLACEMENT, CLASSES -> new RandomScenario(run)::run;
       case DRAINS -> new RandomScenario(run)::upgradeNodePool;
       case MIXED -> new MixedScenario(run)::run;
       case DRILLS -> new DrillScenario(run)::run;

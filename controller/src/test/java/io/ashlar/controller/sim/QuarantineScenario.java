@@ -1,10 +1,17 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.internal.quarantine.Culprit;
+import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DiskClass;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * One volume's coordinator or replicas throw whenever they run, while users act and other faults
@@ -43,6 +50,81 @@ final class QuarantineScenario {
     for (Culprit.Kind kind : List.of(Culprit.Kind.REPLICA, Culprit.Kind.COORDINATOR)) {
       episode(world.pick(world.claims), kind, users);
     }
+    quarantineSourceOfClone();
+    quarantineDisk();
+  }
+
+  /** A linked clone waits with its source, and says so. */
+  private void quarantineSourceOfClone() {
+    ModelSite site = run.site;
+    VolumeId source = site.create("image", ModelSite.GIB, Duration.ZERO);
+    var _ = site.write(source);
+    VolumeRecord clone = LinkedClones.cloneOf(site, source, 0);
+    timeline.runUntilCalm();
+    ModelNode node = world.truth(clone.id()).replicas.getFirst().node;
+    quarantine(node, Culprit.replica(source));
+    timeline.run(Duration.ofMinutes(1));
+    String state =
+        world.controllers.any().cluster().health().of(site.record(clone.id())).stateText();
+    Violation.require(
+        state.equals("Quarantined") && site.reports("VolumeQuarantined", clone.id()),
+        "the clone of a quarantined replica is %s",
+        state);
+    retry(node);
+    site.delete(clone.id());
+    site.delete(source);
+    timeline.runUntilCalm();
+  }
+
+  /** It has one finding, its replicas get the grace period, and a retry records no loss. */
+  private void quarantineDisk() {
+    ModelNode node = world.pick(world.pick(world.claims).volume.replicas).node;
+    boolean blocksWrites =
+        world.records().stream()
+            .anyMatch(
+                it ->
+                    it.membership().memberOn(node.id).isPresent()
+                        && it.spec().copiesToWrite() == it.spec().copies()
+                        && it.spec().copies() > 1);
+    Map<String, Long> before = new TreeMap<>(world.counters);
+    ModelPool pool = node.pools.get(DiskClass.DEFAULT);
+    pool.unplugged = true;
+    quarantine(node, Culprit.disk(DiskClass.DEFAULT, 1));
+    timeline.run(Duration.ofMinutes(3));
+    Set<String> codes = world.controllers.any().client().findingCodes();
+    Violation.require(
+        codes.contains("RepeatedCrash")
+            && Collections.disjoint(
+                codes, Set.of("PoolFailed", "DiskMissing", "DataLost", "VolumeUnavailable")),
+        "a quarantined disk has the findings %s",
+        codes);
+    pool.unplugged = false;
+    retry(node);
+    Violation.require(
+        Objects.equals(before.get("VolumeDataLost"), world.counters.get("VolumeDataLost")),
+        "a retry records a loss");
+    Violation.require(
+        blocksWrites
+            || Objects.equals(
+                before.get("replicas_created"), world.counters.get("replicas_created")),
+        "the replicas of a quarantined disk are rebuilt within the grace period");
+    new ConvergenceChecks(world).check(world.controllers.any());
+  }
+
+  private void quarantine(ModelNode node, Culprit part) {
+    timeline.note("parts_quarantined", node.id + " " + part);
+    while (!node.crashes.isQuarantined(part)) {
+      node.crashes =
+          node.crashes.after(part, new IllegalStateException(), world.loop.epochMillis());
+    }
+    node.restartDaemon();
+  }
+
+  private void retry(ModelNode node) {
+    timeline.note("retries", node.id);
+    node.crashes = node.crashes.retried(world.loop.epochMillis());
+    node.restartDaemon();
+    timeline.runUntilCalm();
   }
 
   private void episode(ModelClaim claim, Culprit.Kind kind, Users users) {
@@ -82,7 +164,7 @@ final class QuarantineScenario {
     for (ModelNode node : world.nodes.values()) {
       if (crashed.remove(node)) {
         node.crashes = node.crashes.retried(world.loop.epochMillis());
-        restart(node);
+        node.restartDaemon();
       }
     }
     timeline.runUntilCalm();
@@ -114,7 +196,7 @@ final class QuarantineScenario {
         crashed.add(node);
         node.crashes =
             node.crashes.after(culprit, new IllegalStateException(), world.loop.epochMillis());
-        restart(node);
+        node.restartDaemon();
       }
     }
   }
@@ -124,13 +206,5 @@ final class QuarantineScenario {
       return node.coordinators.containsKey(victim.id);
     }
     return node.of(victim.id).stream().anyMatch(it -> !it.isQuarantined());
-  }
-
-  /** The machine stays up. */
-  private static void restart(ModelNode node) {
-    String bootId = node.bootId;
-    node.stop();
-    node.start();
-    node.bootId = bootId;
   }
 }

@@ -44,6 +44,7 @@ final class RandomScenario {
   private final Faults faults;
   private final Administrator administrator;
   private final int keep;
+  private final StandingConditions standing;
 
   /** Empty unless the nodes have several disk classes. */
   private final Optional<ClassChanges> classes;
@@ -58,7 +59,7 @@ final class RandomScenario {
     seed = run.seed;
     site = run.site;
     world = run.world;
-    boolean all = run.preset == Preset.ALL;
+    boolean all = run.preset == Preset.ALL || run.preset == Preset.STANDING;
     boolean withClasses = run.preset == Preset.CLASSES || (all && world.random.nextInt(5) == 0);
     verbs = all ? subset(Verb.values()) : List.of();
     kinds = all ? subset(Fault.values()) : Fault.PLACEMENT;
@@ -79,6 +80,7 @@ final class RandomScenario {
         withClasses ? Optional.of(new ClassChanges(world, timeline, POOL_BYTES)) : Optional.empty();
     // The checks of the trash and of node pool upgrades know only the default class.
     users.useTrash = !withClasses;
+    standing = new StandingConditions(run, users);
   }
 
   private <T> List<T> subset(T[] all) {
@@ -89,6 +91,7 @@ final class RandomScenario {
 
   private void checkRound() {
     classes.ifPresent(ClassChanges::check);
+    standing.everyRound();
     retention.check();
     application.ifPresent(it -> it.checks.check());
   }
@@ -164,6 +167,7 @@ final class RandomScenario {
       return;
     }
     ModelClaim focus = world.pick(world.claims);
+    standing.beginRestarts();
     if (world.random.nextInt(5) == 0) {
       users.deleteSeveral();
     }
@@ -191,6 +195,7 @@ final class RandomScenario {
       ending.run();
       timeline.run(world.pick(FAULT_LENGTHS.subList(0, 3)));
     }
+    standing.endRestarts();
   }
 
   private Application beginApplication() {
@@ -198,6 +203,7 @@ final class RandomScenario {
     while (faults.schedulable().size() < 3) {
       administrator.addNode();
     }
+    standing.establish();
     site.addTarget();
     Application app = new Application(site, timeline);
     application = Optional.of(app);
@@ -267,6 +273,7 @@ final class RandomScenario {
 
   /** Then the faults end, and the advice has to repair everything. */
   private void overlap(Application app, int faultCount, List<Runnable> endings) {
+    standing.beginRestarts();
     for (int count = faultCount; count > 0; count--) {
       startVerbs(app);
       // Most ways out are needed only when a node is lost.

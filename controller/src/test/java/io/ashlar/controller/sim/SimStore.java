@@ -37,6 +37,9 @@ final class SimStore {
   /** Runs before a write, so that others can win the race. */
   Runnable beforeWrite = () -> {};
 
+  /** Checks what a write has stored, which the next write may replace within the same round. */
+  Runnable afterWrite = () -> {};
+
   long reads;
   long listedEntries;
   long writes;
@@ -113,6 +116,7 @@ final class SimStore {
     beforeWrite.run();
     request();
     T result = change.get();
+    afterWrite.run();
     request();
     return result;
   }

@@ -3,7 +3,9 @@ package io.ashlar.controller.sim;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -14,6 +16,9 @@ final class Truth {
 
   /** Counts acknowledged writes; a replica has all data if its count is the same. */
   long writes;
+
+  /** By the count of writes, when that write was acknowledged, on the controllers' clock. */
+  final Map<Long, Long> writeMillis = new HashMap<>();
 
   /** Whether its user still wants the data. */
   boolean wanted = true;

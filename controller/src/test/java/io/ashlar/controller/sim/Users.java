@@ -139,7 +139,7 @@ final class Users {
   }
 
   /** Its name begins like those of the schedule. */
-  private void snapshot(ModelClaim claim) {
+  void snapshot(ModelClaim claim) {
     String name = RetentionChecks.SCHEDULE + "-mine-" + ++count;
     timeline.note("user_takes_snapshot", claim.name);
     boolean taken =

@@ -66,6 +66,9 @@ final class World {
   /** What makes no progress for now, though nothing has failed. */
   final Set<Work> slow = EnumSet.noneOf(Work.class);
 
+  /** Off while a test plants a record that an earlier release has left. */
+  boolean validatesRecords = true;
+
   /** What the nodes support. */
   int featureLevel = FeatureLevel.SUPPORTED;
 
@@ -74,6 +77,7 @@ final class World {
 
   private final Map<VolumeId, Truth> volumes = new HashMap<>();
   private final Map<String, Decoded> decoded = new HashMap<>();
+  private final Map<String, ClusterStore.Entry> validated = new HashMap<>();
   private boolean inModel;
   private int nodeCount;
 
@@ -85,6 +89,7 @@ final class World {
     loop = new EventLoop(random);
     store = new SimStore(random);
     store.beforeWrite = this::mayInterleave;
+    store.afterWrite = this::validateRecords;
     controllers = new ModelControllers(this, controllerCount);
   }
 
@@ -156,12 +161,19 @@ final class World {
             : new Decoded(entry, CODEC.read(entry.value()), 0);
     Violation.require(
         now.rewrites < 10, "a record is rewritten unchanged, again and again: %s", now.record);
-    if (old == null || !old.entry.value().equals(entry.value())) {
-      Optional<String> invalid = RecordValidation.violation(now.record);
-      Violation.require(invalid.isEmpty(), "a record %s: %s", invalid, now.record);
-    }
     decoded.put(entry.key(), now);
     return now.record;
+  }
+
+  /** No transition may make a record that is then quarantined. */
+  private void validateRecords() {
+    for (ClusterStore.Entry entry : store.entries(Collection.VOLUMES).values()) {
+      if (validatesRecords && !entry.equals(validated.put(entry.key(), entry))) {
+        VolumeRecord record = decode(entry);
+        Optional<String> invalid = RecordValidation.violation(record);
+        Violation.require(invalid.isEmpty(), "a record %s: %s", invalid, record);
+      }
+    }
   }
 
   void count(String what) {

@@ -7,6 +7,7 @@ import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.DeviceGeometry;
 import io.ashlar.model.Blocks;
 import io.ashlar.net.Bugs;
+import io.ashlar.node.loop.internal.FailureLatch;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ final class AttachedDevice implements BlockDevice {
   private volatile BlockDevice behind;
   private volatile DeviceGeometry lastGeometry = new DeviceGeometry(0, 4096, 1 << 20);
   private final RequestAges ages = new RequestAges();
+  private final FailureLatch latch = new FailureLatch();
   private long sessions;
   private boolean over;
 
@@ -45,6 +47,11 @@ final class AttachedDevice implements BlockDevice {
     this.spaceWait = spaceWait;
     this.sectorBytes = sectorBytes;
     this.readOnly = readOnly;
+  }
+
+  /** Any thread. */
+  FailureLatch latch() {
+    return latch;
   }
 
   boolean isReadOnly() {
@@ -113,7 +120,8 @@ final class AttachedDevice implements BlockDevice {
     all.forEach(next -> fail(next.request));
   }
 
-  private static void fail(BlockRequest request) {
+  private void fail(BlockRequest request) {
+    latch.failed(request.kind(), Status.SHUT_DOWN);
     request.fail(Status.SHUT_DOWN);
   }
 
@@ -149,6 +157,8 @@ final class AttachedDevice implements BlockDevice {
   public void submit(long session, BlockRequest request) {
     if (over || !inner.containsKey(session)) {
       fail(request);
+    } else if (latch.rejects(request.kind())) {
+      request.fail(Status.IO_ERROR);
     } else if (behind == null) {
       waiting.add(new Waiting(session, request));
     } else {
@@ -185,6 +195,9 @@ final class AttachedDevice implements BlockDevice {
           }
           if (request.payload() != null) {
             request.payload().release();
+          }
+          if (status != Status.OK) {
+            latch.failed(request.kind(), status);
           }
           request.completion().done(status, data);
         });

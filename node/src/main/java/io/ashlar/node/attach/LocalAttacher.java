@@ -4,12 +4,14 @@ import io.ashlar.control.v1.FormatState;
 import io.ashlar.control.v1.RecordFormatRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.frontend.DeviceStalledException;
 import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.fuse.DeviceBusyException;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.internal.FailureLatch;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.CoordinatorState;
 import io.grpc.Status;
@@ -75,6 +77,12 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   @Override
   public Optional<AttachedVolume> find(VolumeId volume) {
     return attachments.findDevice(volume).map(LocalAttacher::described);
+  }
+
+  @Override
+  @Internal
+  public FailureLatch latch(VolumeId volume) {
+    return attachments.device(volume).map(AttachedDevice::latch).orElseGet(FailureLatch::new);
   }
 
   @Override

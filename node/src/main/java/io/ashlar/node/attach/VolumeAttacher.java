@@ -3,6 +3,8 @@ package io.ashlar.node.attach;
 import io.ashlar.control.v1.FormatState;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Internal;
+import io.ashlar.node.loop.internal.FailureLatch;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +37,12 @@ public interface VolumeAttacher {
 
   /** What is attached at this moment, without waiting. */
   Optional<AttachedVolume> find(VolumeId volume);
+
+  /** The latch of the volume's attachment, without waiting. */
+  @Internal
+  default FailureLatch latch(VolumeId volume) {
+    return new FailureLatch();
+  }
 
   /** The state of the volume's device, without waiting. */
   default DeviceState deviceState(VolumeId volume) {

@@ -4,14 +4,17 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.DeviceInUseException;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.backup.internal.Fsck;
+import io.ashlar.node.loop.internal.FailureLatch;
 import io.ashlar.node.mount.FileSystemKind;
+import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.Mounter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
 /** The full check of a restore drill, on a device that exists only meanwhile. */
-record FileSystemCheck(VolumeAttacher attacher, NodeMounts mounts, Mounter mounter) {
+record FileSystemCheck(
+    VolumeAttacher attacher, NodeMounts mounts, Mounter mounter, FileSystems fileSystems) {
   /** Returns the errors that were found, or empty. */
   String run(VolumeId volume, String fsType, Map<String, String> secrets) throws IOException {
     FileSystemKind kind =
@@ -21,7 +24,10 @@ record FileSystemCheck(VolumeAttacher attacher, NodeMounts mounts, Mounter mount
       ScratchMount.clear(mounts, mounter, volume);
       Path device = attacher.attach(volume, secrets).devicePath();
       try (ScratchMount scratch = new ScratchMount(mounts, mounter, volume)) {
-        return new Fsck(mounter, scratch.path()).run(kind, device);
+        return new DeviceGuard(attacher.latch(volume), fileSystems, device)
+            .run(
+                FailureLatch.Trigger.READS_AND_WRITES,
+                () -> new Fsck(mounter, scratch.path()).run(kind, device));
       }
     } finally {
       detach(volume);

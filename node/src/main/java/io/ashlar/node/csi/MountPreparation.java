@@ -43,31 +43,27 @@ final class MountPreparation {
   }
 
   /**
-   * Has the kernel replay the journal before a repair. Returns its error if the file system is too
-   * corrupt for that.
+   * Has the kernel replay the journal before a repair. Returns its refusal, whatever the cause.
    *
-   * @throws IOException for a cause that can pass, because the repair would discard the journal
+   * @throws IOException if the mount may still be in progress, or the device is in use
    */
-  Optional<String> tryReplay(VolumeId volume, Path device, FileSystemKind kind) throws IOException {
+  Optional<CommandException> tryReplay(VolumeId volume, Path device, FileSystemKind kind)
+      throws IOException {
     try {
       replay(volume, device, kind, kind == FileSystemKind.XFS ? List.of("nouuid") : List.of("ro"));
       return Optional.empty();
     } catch (CommandException failed) {
-      String error = failed.getMessage();
-      if (failed.timedOut()
-          || failed.busy()
-          || error.contains("No space left")
-          || error.contains("unknown filesystem type")) {
-        throw notReplayed(volume, failed);
+      if (failed.timedOut() || failed.busy()) {
+        throw failed;
       }
-      return Optional.of(error);
+      return Optional.of(failed);
     }
   }
 
   /** Whether a mount or a check has failed because the file system needs a full repair. */
   static boolean needsRepair(IOException failed) {
     return Ext4Tools.isBeyondAutomaticRepair(failed)
-        || (failed instanceof CommandException command && isCorruption(command));
+        || (failed instanceof CommandException command && Mounter.reportsCorruption(command));
   }
 
   /** Afterwards the file system can be mounted from a read-only device. */
@@ -90,7 +86,7 @@ final class MountPreparation {
         if (failed.timedOut() || failed.busy()) {
           throw failed;
         }
-        if (!isCorruption(failed)) {
+        if (!Mounter.reportsCorruption(failed)) {
           throw notReplayed(volume, failed);
         }
       }
@@ -98,15 +94,9 @@ final class MountPreparation {
     fileSystems.check(FileSystemKind.EXT4, device);
   }
 
-  /** EUCLEAN and EBADMSG. */
-  private static boolean isCorruption(CommandException failed) {
-    return failed.getMessage().contains("Structure needs cleaning")
-        || failed.getMessage().contains("Bad message");
-  }
-
-  private static IOException notReplayed(VolumeId volume, CommandException cause) {
+  static IOException notReplayed(VolumeId volume, CommandException cause) {
     return new IOException(
-        "cannot replay the journal of volume %s; if a pool is full, free space in it: %s"
+        "cannot replay the journal of volume %s, which is kept; the node's kernel log says why: %s"
             .formatted(volume, cause.getMessage()),
         cause);
   }

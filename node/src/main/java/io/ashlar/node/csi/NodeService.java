@@ -108,7 +108,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
             .name("periodic-trim")
             .daemon()
             .start(new PeriodicTrim(attacher, mounts, tasks));
-    this.fileSystemCheck = new FileSystemCheck(attacher, mounts, mounter);
+    this.fileSystemCheck = new FileSystemCheck(attacher, mounts, mounter, fileSystems);
     this.pageCache = new PageCacheService(attacher, mounts, tasks);
     this.fileSystemStats = new FileSystemStatsService(attacher, mounts);
     this.serverMounts = new ExportStaging(attacher, staging, measuring, monitor, tasks, failures);

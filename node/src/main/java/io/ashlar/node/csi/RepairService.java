@@ -8,11 +8,13 @@ import io.ashlar.control.v1.internal.RepairReply;
 import io.ashlar.control.v1.internal.RepairReply.State;
 import io.ashlar.control.v1.internal.RepairRequest;
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.loop.internal.FailureLatch.Trigger;
 import io.ashlar.node.mount.FileSystemKind;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -141,15 +143,31 @@ final class RepairService extends FileSystemRepairsGrpc.FileSystemRepairsImplBas
             request.getDryRun(),
             device -> {
               awaitSnapshot(job);
-              RepairTools tools = staging.repairTools(volume, job::print);
-              return request.getDryRun()
-                  ? tools.check(kind, device)
-                  : tools.repair(volume, kind, device);
+              return runTools(volume, kind, device, request, job);
             });
     if (!request.getDryRun() && state != State.CORRUPT) {
       failures.resolved(volume);
     }
     return state;
+  }
+
+  private State runTools(
+      VolumeId volume, FileSystemKind kind, Path device, RepairRequest request, Job job)
+      throws IOException {
+    RepairTools tools = staging.repairTools(volume, device, job::print);
+    Trigger trigger = request.getLossAcknowledged() ? Trigger.WRITES : Trigger.READS_AND_WRITES;
+    if (request.getDryRun()) {
+      return tools.guard().run(trigger, () -> tools.check(kind, device));
+    }
+    // Only a daemon that has restarted gets a first request with the snapshot already taken.
+    boolean resumed = request.getProceed();
+    if (resumed) {
+      job.print(
+          "The node daemon has restarted during this repair. What the tool corrected or discarded"
+              + " before is not listed.\n");
+    }
+    State state = tools.guard().run(trigger, () -> tools.repair(volume, kind, device));
+    return resumed && state == State.CLEAN ? State.REPAIRED : state;
   }
 
   private static void awaitSnapshot(Job job) throws IOException {

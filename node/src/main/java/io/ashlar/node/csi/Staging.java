@@ -10,6 +10,7 @@ import io.ashlar.node.attach.AttachedVolume;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.backup.internal.Fsck;
 import io.ashlar.node.csi.RefusedException.Kind;
+import io.ashlar.node.loop.internal.FailureLatch;
 import io.ashlar.node.mount.CommandException;
 import io.ashlar.node.mount.DeviceUsers;
 import io.ashlar.node.mount.FileSystemKind;
@@ -175,9 +176,17 @@ final class Staging {
     return result;
   }
 
-  RepairTools repairTools(VolumeId volume, Consumer<String> output) {
+  RepairTools repairTools(VolumeId volume, Path device, Consumer<String> output) {
     return new RepairTools(
-        new Fsck(mounter, mounts.scratch(volume)), preparation, fileSystems, output);
+        new Fsck(mounter, mounts.scratch(volume)),
+        preparation,
+        fileSystems,
+        guard(volume, device),
+        output);
+  }
+
+  private DeviceGuard guard(VolumeId volume, Path device) {
+    return new DeviceGuard(attacher.latch(volume), fileSystems, device);
   }
 
   /** Mounting the same device again would only join the broken or leaked file system instance. */
@@ -245,16 +254,14 @@ final class Staging {
     }
     attacher.requireKernelDevice(volume);
     if (!staged) {
+      DeviceGuard guard = guard(volume, attached.devicePath());
       try {
         if (!hasLostOnlyStagingMount(volume, path)) {
           prepare(volume, view, attached, use);
         }
         mountWithReplay(volume, attached, use, path);
       } catch (IOException failed) {
-        if (MountPreparation.needsRepair(failed)) {
-          throw RefusedException.corrupt(volume, failed.getMessage());
-        }
-        throw failed;
+        throw explained(volume, failed, guard);
       }
       log.info("staged volume={} fsType={} path={}", volume, use.kind().type(), path);
     }
@@ -264,13 +271,29 @@ final class Staging {
     }
   }
 
+  /** A kernel or a tool reports a failed request as a bad superblock, or as corruption. */
+  private static IOException explained(VolumeId volume, IOException failed, DeviceGuard guard) {
+    boolean atWork = failed instanceof CommandException tool && (tool.timedOut() || tool.busy());
+    Optional<String> cause = guard.failure();
+    if (cause.isPresent() && !atWork) {
+      return new IOException(cause.get(), failed);
+    }
+    if (MountPreparation.needsRepair(failed)) {
+      throw RefusedException.corrupt(volume, failed.getMessage());
+    }
+    return failed;
+  }
+
   private void prepare(VolumeId volume, VolumeView view, AttachedVolume attached, VolumeUse use)
       throws IOException {
     formatter.prepare(volume, view, attached, use);
     failures.expanded(volume);
     if (view.getFormat() == FormatState.FORMATTED
         && !use.readerOnly()
-        && !preparation.forWriting(volume, attached, use.kind())) {
+        && !guard(volume, attached.devicePath())
+            .run(
+                FailureLatch.Trigger.WRITES,
+                () -> preparation.forWriting(volume, attached, use.kind()))) {
       failures.notExpanded(
           volume,
           "its ext4 has grown as far as it can while unmounted, and the node daemon lacks"
@@ -296,7 +319,15 @@ final class Staging {
       if (!use.readOnlyDevice() || isLeftInUse(volume, refused)) {
         throw refused;
       }
-      preparation.forReading(volume, attacher.attachForReplay(volume).devicePath(), use);
+      Path writable = attacher.attachForReplay(volume).devicePath();
+      var _ =
+          guard(volume, writable)
+              .run(
+                  FailureLatch.Trigger.WRITES,
+                  () -> {
+                    preparation.forReading(volume, writable, use);
+                    return writable;
+                  });
       mount(volume, devices.replace(volume, "it was writable only for journal replay"), use, path);
     }
   }

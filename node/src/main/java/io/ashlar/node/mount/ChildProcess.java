@@ -30,7 +30,10 @@ public final class ChildProcess {
   private static final long DRAIN_MILLIS = 2_000;
   private static final long BUSY_MILLIS = 10_000;
   private static final long BUSY_POLL_MILLIS = 200;
-  private static final Pattern BUSY = Pattern.compile("busy|is in use|apparently in use");
+
+  /** From util-linux 2.41 on, mount prints the kernel's "Can't open blockdev" for EBUSY. */
+  private static final Pattern BUSY =
+      Pattern.compile("busy|is in use|apparently in use|Can't open blockdev");
 
   /** e2fsck and xfs_repair then have the device, and use the same words for inodes and files. */
   private static final Pattern CHECK_BEGUN = Pattern.compile("Pass 1:|Phase 1 |check forced");
@@ -178,7 +181,9 @@ public final class ChildProcess {
     try {
       return STARTER.submit(builder::start).get();
     } catch (ExecutionException failed) {
-      throw new IOException("cannot start " + command.getFirst(), failed.getCause());
+      throw new IOException(
+          "cannot start %s: %s".formatted(command.getFirst(), failed.getCause().getMessage()),
+          failed.getCause());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted before '" + command.getFirst() + "' ran", interrupted);

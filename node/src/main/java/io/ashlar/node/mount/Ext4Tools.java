@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,12 @@ public final class Ext4Tools {
   /** e2fsck(8): lower exit codes mean that all errors were corrected. */
   private static final int FSCK_UNCORRECTED = 4;
 
+  private static final int FSCK_OPERATIONAL = 8;
   private static final int FSCK_USAGE = 16;
+
+  /** A check or a resize gets its timeout once more for each part of this size. */
+  private static final long BYTES_PER_TIMEOUT = 128L << 30;
+
   private static final int BYTES = Ext4Superblock.BYTES;
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
@@ -46,10 +52,45 @@ public final class Ext4Tools {
     if (failed instanceof CommandException command) {
       return command.getMessage().startsWith("'e2fsck ")
           && !command.busy()
-          && command.exitCode() >= FSCK_UNCORRECTED
-          && command.exitCode() < FSCK_USAGE;
+          && leftErrors(command.exitCode());
     }
     return Ext4Superblock.INVALID.equals(failed.getMessage());
+  }
+
+  private static boolean leftErrors(int exitCode) {
+    return exitCode > 0 && exitCode < FSCK_USAGE && (exitCode & FSCK_UNCORRECTED) != 0;
+  }
+
+  /**
+   * Whether e2fsck has judged the content. It exits with 8 both for a corrupt superblock and for a
+   * failure of its own.
+   */
+  @Internal
+  public boolean isVerdict(int exitCode, Path device) throws IOException {
+    return exitCode < FSCK_OPERATIONAL
+        || leftErrors(exitCode)
+        || (exitCode < FSCK_USAGE && intactSuperblock(device).isEmpty());
+  }
+
+  /** False also if the superblock is too corrupt to tell. */
+  @Internal
+  public boolean hasUnreplayedJournal(Path device) throws IOException {
+    Optional<Ext4Superblock> superblock = intactSuperblock(device);
+    return superblock.isPresent() && superblock.get().needsReplay();
+  }
+
+  private static Optional<Ext4Superblock> intactSuperblock(Path device) throws IOException {
+    byte[] content = Arrays.copyOfRange(head(device), BYTES, 2 * BYTES);
+    try {
+      Ext4Superblock superblock = new Ext4Superblock(content);
+      return superblock.isTorn() ? Optional.empty() : Optional.of(superblock);
+    } catch (IOException invalid) {
+      return Optional.empty();
+    }
+  }
+
+  private Duration timeoutFor(Path device) throws IOException {
+    return timeout.multipliedBy(1 + sizeBytes(device) / BYTES_PER_TIMEOUT);
   }
 
   /** Whether it could use more of its device, but only an online resize can grow it. */
@@ -160,10 +201,10 @@ public final class Ext4Tools {
     if (!superblock.hasBackup()) {
       saveSuperblock(device);
     }
-    ChildProcess.Result result = ChildProcess.exclusive(timeout, command);
+    ChildProcess.Result result = ChildProcess.exclusive(timeoutFor(device), command);
     if (!result.isOk() && result.errors().contains("'e2fsck -f ")) {
       fsck("-fp", device);
-      result = ChildProcess.exclusive(timeout, command);
+      result = ChildProcess.exclusive(timeoutFor(device), command);
     }
     if (!result.isOk()) {
       throw ChildProcess.failure(command, result);
@@ -205,7 +246,10 @@ public final class Ext4Tools {
 
   private void fsck(String flags, Path device) throws IOException {
     List<String> command = List.of("e2fsck", flags, device.toString());
-    ChildProcess.Result result = ChildProcess.exclusive(timeout, command);
+    ChildProcess.Result result = ChildProcess.exclusive(timeoutFor(device), command);
+    if (result.exitCode() == FSCK_OPERATIONAL && intactSuperblock(device).isEmpty()) {
+      throw new IOException(Ext4Superblock.INVALID, ChildProcess.failure(command, result));
+    }
     if (result.exitCode() >= FSCK_UNCORRECTED) {
       throw ChildProcess.failure(command, result);
     }

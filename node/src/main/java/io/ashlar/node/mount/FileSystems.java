@@ -114,6 +114,11 @@ public final class FileSystems {
     }
   }
 
+  @Internal
+  public long sizeBytes(Path device) throws IOException {
+    return Ext4Tools.sizeBytes(device);
+  }
+
   /** Writes back what the kernel holds of a block device. */
   public void flush(Path device) throws IOException {
     ChildProcess.require(limit, List.of("blockdev", "--flushbufs", device.toString()));

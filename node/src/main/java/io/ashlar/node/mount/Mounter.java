@@ -1,5 +1,6 @@
 package io.ashlar.node.mount;
 
+import io.ashlar.model.internal.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +44,19 @@ public final class Mounter {
     if (!result.isOk()) {
       throw ChildProcess.failure(command, result);
     }
+  }
+
+  /** Whether the kernel has refused a mount with EUCLEAN or EBADMSG, which mean corruption. */
+  @Internal
+  public static boolean reportsCorruption(CommandException refused) {
+    return refused.getMessage().contains("Structure needs cleaning")
+        || refused.getMessage().contains("Bad message");
+  }
+
+  /** The same for EINVAL: a superblock is corrupt, or the kernel lacks a feature or an option. */
+  @Internal
+  public static boolean reportsInvalid(CommandException refused) {
+    return refused.getMessage().contains("wrong fs type, bad option, bad superblock");
   }
 
   /** Whether the kernel has called an XFS corrupt because of a growth, which is now complete. */

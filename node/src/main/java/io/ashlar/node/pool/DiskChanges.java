@@ -377,7 +377,18 @@ public final class DiskChanges {
     orders.current().draining().forEach(drains::begin);
   }
 
+  private void requireNotQuarantined() throws DiskRefusal {
+    if (disks.isQuarantined()) {
+      throw new DiskRefusal(
+          Kind.WRONG_STATE,
+          "the pool is closed because a disk is quarantined, and its data is untouched: restart the"
+              + " node daemon to retry. To give that disk up instead, detach it before the"
+              + " restart");
+    }
+  }
+
   private NodeDisk requireDisk(long id) throws DiskRefusal, InterruptedException {
+    requireNotQuarantined();
     if (onLoop(() -> disks.missing(id)).isPresent()) {
       throw new DiskRefusal(
           Kind.WRONG_STATE,
@@ -521,13 +532,13 @@ public final class DiskChanges {
   /**
    * Refuses all further changes, so that adopted disks can replace this pool.
    *
-   * @return false if the pool has an open disk
+   * @return false if the pool has an open or quarantined disk
    */
   @Internal
   public boolean retire() throws InterruptedException {
     changing.lockInterruptibly();
     try {
-      retired = onLoop(() -> disks.all().isEmpty());
+      retired = !disks.isQuarantined() && onLoop(() -> disks.all().isEmpty());
       return retired;
     } finally {
       changing.unlock();
@@ -541,6 +552,7 @@ public final class DiskChanges {
   }
 
   private <T> T oneAtATime(Change<T> change) throws DiskRefusal, InterruptedException {
+    requireNotQuarantined();
     if (!changing.tryLock()) {
       throw new DiskRefusal(
           Kind.IN_PROGRESS, "another disk is being added or removed: wait for it");

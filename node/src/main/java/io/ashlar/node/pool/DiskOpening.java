@@ -3,7 +3,6 @@ package io.ashlar.node.pool;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.disk.DataDisk;
 import io.ashlar.disk.DiskInUseException;
-import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.disk.FileDisk;
 import io.ashlar.disk.KeptMemory;
 import io.ashlar.disk.internal.DiskLabel;
@@ -55,8 +54,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskOpening {
   private static final Logger LOG = LoggerFactory.getLogger(DiskOpening.class);
-  private static final String QUARANTINED =
-      "it is quarantined, and its data is untouched. Restart the daemon to retry";
   private static final Path DEV = Path.of("/dev");
 
   /** Stands for the name of a missing device that an earlier release did not record. */
@@ -225,7 +222,10 @@ public final class DiskOpening {
     return this;
   }
 
-  /** Leaves the quarantined disks unopened, like disks that cannot be read. */
+  /**
+   * Leaves the pool of a quarantined disk closed. A pool that ran without the disk would stop
+   * trusting it, and its replicas would return unclean.
+   */
   @Internal
   public DiskOpening without(CrashHistory history) {
     crashes = history;
@@ -307,13 +307,19 @@ public final class DiskOpening {
       locate(Optional.empty());
     }
     DiskOpener opener = new DiskOpener(settings.sharedBy(pools), owner, random, loop, memory);
+    Optional<Long> quarantined =
+        plan.found().keySet().stream().filter(this::isQuarantined).findFirst();
+    if (quarantined.isPresent()) {
+      IOException refusal = new QuarantinedPoolException(quarantined.get());
+      plan.found().values().forEach(path -> failures.put(path, refusal));
+      return withoutPool(opener, refusal);
+    }
     try {
       return openPool(opener);
     } catch (IOException | InterruptedException | RuntimeException e) {
       opened.forEach(each -> each.disk().store().close());
       // Without its pool, the node still serves the volumes that have replicas elsewhere.
-      boolean dispensable = !alone || plan.found().keySet().stream().anyMatch(this::isQuarantined);
-      if (dispensable && e instanceof IOException refusal && !(e instanceof DiskInUseException)) {
+      if (!alone && e instanceof IOException refusal && !(e instanceof DiskInUseException)) {
         return withoutPool(opener, refusal);
       }
       files.roster().close();
@@ -392,11 +398,7 @@ public final class DiskOpening {
     Map<Path, DiskOpener.Check> checks = new LinkedHashMap<>();
     for (Map.Entry<Long, Path> found : plan.found().entrySet()) {
       Path path = found.getValue();
-      if (isQuarantined(found.getKey())) {
-        failures.put(path, new DiskRefusedException(path, QUARANTINED));
-      } else {
-        checks.put(path, (disk, _) -> isStill(found.getKey(), path, disk));
-      }
+      checks.put(path, (disk, _) -> isStill(found.getKey(), path, disk));
     }
     for (Path path : plan.fresh()) {
       if (orders.removed().containsValue(path) && !Files.exists(path)) {

@@ -80,6 +80,11 @@ public final class NodeDisks implements AutoCloseable {
     return refusal.isPresent() && leftOut.stream().anyMatch(disk -> disk.id().isPresent());
   }
 
+  /** Any thread. */
+  boolean isQuarantined() {
+    return refusal.isPresent() && refusal.get() instanceof QuarantinedPoolException;
+  }
+
   /** Whether all its disks are missing or have failed, and may return with replicas. */
   @Internal
   public boolean mayHideReplicas() {

@@ -36,19 +36,51 @@ public record Movers(NodeChannels channels, NodeDirectory nodes, Platform platfo
   public static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   public static final Step POLL = Step.after(POLL_INTERVAL, "a job is running");
 
+  private static final int NODES_TRIED_MAX = 5;
+
   public <R> R call(String node, Duration timeout, Function<BackupAgentBlockingStub, R> rpc) {
-    var channel =
-        channels
-            .to(new NodeId(node))
-            .orElseThrow(() -> new RefusedException(Kind.UNREACHABLE, "the node is unreachable"));
+    NodeId id = new NodeId(node);
+    var channel = channels.to(id).orElseThrow(() -> nodeFailure("the node is unreachable"));
     try {
       return rpc.apply(
           BackupAgentGrpc.newBlockingStub(channel)
               .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS));
     } catch (StatusRuntimeException failed) {
-      throw new RefusedException(
-          Kind.UNREACHABLE, "%s", failed.getMessage().replaceFirst("^FAILED_PRECONDITION: ", ""));
+      String message = failed.getMessage().replaceFirst("^FAILED_PRECONDITION: ", "");
+      throw nodes.isAtFault(id, failed)
+          ? nodeFailure(message)
+          : new RefusedException(Kind.UNREACHABLE, "%s", message);
     }
+  }
+
+  /** As a refusal's cause: the node has not responded, which says nothing about the target. */
+  private static final class NodeFailure extends Exception {}
+
+  private static RefusedException nodeFailure(String message) {
+    RefusedException refusal = new RefusedException(Kind.UNREACHABLE, "%s", message);
+    refusal.initCause(new NodeFailure());
+    return refusal;
+  }
+
+  /**
+   * Runs calls that any storage node can serve, and repeats them on the next while a node fails.
+   */
+  public <R> R onAnyNode(int turn, Function<String, R> calls) {
+    List<NodeId> candidates = all();
+    String last = "";
+    for (int tried = 0; tried < Math.min(candidates.size(), NODES_TRIED_MAX); tried++) {
+      NodeId node = candidates.get(Math.floorMod((long) turn + tried, candidates.size()));
+      try {
+        return calls.apply(node.value());
+      } catch (RefusedException refused) {
+        if (!(refused.getCause() instanceof NodeFailure)) {
+          throw refused;
+        }
+        last = " (node %s: %s)".formatted(node, refused.getMessage());
+      }
+    }
+    throw new RefusedException(
+        Kind.UNREACHABLE, "no storage node is reachable%s: see 'ashlar node list'", last);
   }
 
   /** A failed call is reported as a failed job, here and below. */

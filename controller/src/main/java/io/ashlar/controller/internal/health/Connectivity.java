@@ -4,6 +4,7 @@ import io.ashlar.env.Clock;
 import io.ashlar.internal.network.LinkGraph;
 import io.ashlar.internal.network.LinkQuality;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -43,13 +44,17 @@ public final class Connectivity {
    *
    * @param hasPool without one, no peer needs to reach it
    * @param missingNetwork its storage network, if it has no address there
+   * @param connectedVolumes their established connections work, although a probe has failed
+   * @param socketError why it can create no socket, or empty
    */
   public record Report(
       long instance,
       boolean hasPool,
       Map<NodeId, LinkQuality> links,
       boolean reachesPeer,
-      String missingNetwork) {}
+      String missingNetwork,
+      Set<String> connectedVolumes,
+      String socketError) {}
 
   /**
    * @param startedNanos when this instance of the daemon first reported
@@ -153,6 +158,23 @@ public final class Connectivity {
   public Optional<String> missingNetwork(NodeId node) {
     return Optional.ofNullable(reports.get(node))
         .map(it -> it.report.missingNetwork)
+        .filter(it -> !it.isEmpty() && alive.test(node));
+  }
+
+  /**
+   * Whether the node says that the volume's coordinator gets responses from all in-sync replicas.
+   */
+  public boolean isConnected(NodeId node, VolumeId volume) {
+    Reported reported = reports.get(node);
+    return reported != null
+        && alive.test(node)
+        && reported.report.connectedVolumes.contains(volume.value());
+  }
+
+  /** Why a live node can create no socket, if it cannot. */
+  public Optional<String> socketError(NodeId node) {
+    return Optional.ofNullable(reports.get(node))
+        .map(it -> it.report.socketError)
         .filter(it -> !it.isEmpty() && alive.test(node));
   }
 

@@ -46,7 +46,8 @@ public final class Observations {
    *
    * @param version empty from a node that does not version its inventory; 0 while it starts
    */
-  private record Announcement(long instance, OptionalLong version, long sinceNanos) {}
+  private record Announcement(
+      long instance, OptionalLong version, long sinceNanos, boolean heard) {}
 
   private record Report(
       long instance,
@@ -67,7 +68,7 @@ public final class Observations {
   }
 
   /**
-   * @param defects by incarnation
+   * @param defects by incarnation, the members that cannot serve
    * @param unnamed replicas that no record named on this node
    */
   private record Anomalies(
@@ -131,7 +132,7 @@ public final class Observations {
         (_, old) ->
             old != null && old.instance == instance
                 ? old
-                : new Announcement(instance, OptionalLong.of(0), clock.nanos()));
+                : new Announcement(instance, OptionalLong.of(0), clock.nanos(), false));
   }
 
   public void heartbeat(NodeId node, long instance, OptionalLong version) {
@@ -141,7 +142,8 @@ public final class Observations {
             new Announcement(
                 instance,
                 version,
-                old != null && old.instance == instance ? old.sinceNanos : clock.nanos()));
+                old != null && old.instance == instance ? old.sinceNanos : clock.nanos(),
+                true));
     if (isDue(node)) {
       onDue.accept(node);
     }
@@ -181,6 +183,10 @@ public final class Observations {
    *     exists on its node before a record names it
    */
   public void update(NodeId node, long instance, List<VolumeRecord> records, Inventory inventory) {
+    Announcement announced = announcements.get(node);
+    if (announced != null && announced.instance != instance && reports.containsKey(node)) {
+      return; // from a process that has ended, whose quarantines are no longer known
+    }
     Map<VolumeId, List<ObservedReplica>> replicas =
         new HashMap<>(inventory.changesOnly() ? report(node).replicas : Map.of());
     inventory
@@ -201,7 +207,11 @@ public final class Observations {
         if (record.exists() && member.node().equals(node)) {
           Presence presence =
               Presence.of(member, record.membership(), find(replicas, member, record.id()));
-          if (presence.isDefect()) {
+          // Stored with the inventory, which outlives the quarantine by a moment after a retry.
+          if (quarantines.hasPool(node, member.pool())) {
+            presence = presence.inQuarantinedPool();
+          }
+          if (!presence.mayServe()) {
             defects.put(member.incarnation(), presence);
           }
         }
@@ -266,23 +276,19 @@ public final class Observations {
   /** A member that is newer than its node's report is present: the node has just created it. */
   public Presence presence(Member member) {
     Presence defect = report(member.node()).anomalies.defects.get(member.incarnation());
-    if (isQuarantined(member, defect != null && defect != Presence.STALE)) {
+    if (hasCrashedItsNode(member)) {
       return Presence.QUARANTINED;
     }
-    return defect != null
-        ? defect
-        : isFresh(member.node(), EXPIRY) ? Presence.PRESENT : Presence.UNKNOWN;
+    if (defect == null) {
+      return isFresh(member.node(), EXPIRY) ? Presence.PRESENT : Presence.UNKNOWN;
+    }
+    return defect;
   }
 
-  /**
-   * @param lacksData which a quarantined disk of its pool may hold
-   */
-  private boolean isQuarantined(Member member, boolean lacksData) {
+  /** A heartbeat says so before the inventory does, and also below feature level 8. */
+  private boolean hasCrashedItsNode(Member member) {
     for (Crash crash : quarantines.on(member.node())) {
       Culprit part = crash.culprit();
-      if (lacksData && part.isDiskOf(member.pool())) {
-        return true;
-      }
       if (part.kind() == Culprit.Kind.REPLICA
           && on(member.node().value()).stream()
               .anyMatch(
@@ -327,6 +333,12 @@ public final class Observations {
     Announcement announced = announcements.get(node);
     long sinceNanos = announced == null ? startNanos : announced.sinceNanos;
     return !isFresh(node, EXPIRY) && clock.nanos() - sinceNanos < FIRST_REPORT_GRACE.toNanos();
+  }
+
+  /** Whether its present process has only registered, and so has not said what it quarantines. */
+  public boolean awaitsFirstHeartbeat(NodeId node) {
+    Announcement announced = announcements.get(node);
+    return announced != null && !announced.heard;
   }
 
   /** Whether this controller has no report of the node yet, and expects one soon. */

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param snapshotStoredBytes the same after compression, if the node reports that
  * @param needsSource a clone that still reads its source
  * @param versions empty up to 0.5.0
+ * @param quarantined it, or a replica that it reads as a clone
  */
 public record ObservedReplica(
     VolumeId volume,
@@ -35,7 +36,8 @@ public record ObservedReplica(
     SnapshotSpace snapshotSpace,
     String diskClass,
     boolean needsSource,
-    Optional<ReplicaVersions> versions) {
+    Optional<ReplicaVersions> versions,
+    boolean quarantined) {
 
   /** Whether it is empty, or its first resync is unfinished. */
   public boolean wasNeverComplete() {
@@ -73,7 +75,8 @@ public record ObservedReplica(
         snapshotSpace,
         diskClass,
         needsSource,
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   /** In the default class, with no measured snapshots. */

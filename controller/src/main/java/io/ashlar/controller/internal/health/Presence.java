@@ -16,7 +16,7 @@ public enum Presence {
   CLONE_INCOMPLETE("incomplete: its source's replica there is not complete, or a disk is absent"),
   /** Recorded as in sync, but its disk was reset to an earlier state. */
   STALE("older than its last recorded writes"),
-  /** Its node runs without it, or without its disk. It is neither usable nor lost. */
+  /** Its node runs without it, its pool or its source. It is neither usable nor lost. */
   QUARANTINED("quarantined");
 
   private final String text;
@@ -34,14 +34,37 @@ public enum Presence {
     if (replica.isEmpty()) {
       return MISSING;
     }
+    if (replica.get().quarantined()) {
+      return QUARANTINED;
+    }
     if (replica.get().shardMissing()) {
       return replica.get().needsSource() ? CLONE_INCOMPLETE : SHARD_MISSING;
     }
     return member.inSync() && replica.get().isOlderThan(record) ? STALE : PRESENT;
   }
 
+  /** Whether data is known to be missing. */
   public boolean isDefect() {
-    return this != PRESENT && this != UNKNOWN && this != QUARANTINED;
+    return switch (this) {
+      case MISSING, SHARD_MISSING, CLONE_INCOMPLETE, STALE -> true;
+      case PRESENT, UNKNOWN, QUARANTINED -> false;
+    };
+  }
+
+  /** Whether nothing is known that keeps it from serving, or from being copied. */
+  public boolean mayServe() {
+    return switch (this) {
+      case PRESENT, UNKNOWN -> true;
+      case MISSING, SHARD_MISSING, CLONE_INCOMPLETE, STALE, QUARANTINED -> false;
+    };
+  }
+
+  /** What this means in a pool with a quarantined disk, which may hold the missing data. */
+  Presence inQuarantinedPool() {
+    return switch (this) {
+      case MISSING, SHARD_MISSING, CLONE_INCOMPLETE, QUARANTINED -> QUARANTINED;
+      case PRESENT, UNKNOWN, STALE -> this;
+    };
   }
 
   public String text() {

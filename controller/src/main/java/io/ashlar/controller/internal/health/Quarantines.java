@@ -1,11 +1,13 @@
 package io.ashlar.controller.internal.health;
 
+import io.ashlar.control.v1.Disk;
 import io.ashlar.control.v1.QuarantineReport;
 import io.ashlar.env.Clock;
 import io.ashlar.internal.quarantine.CrashHistory;
 import io.ashlar.internal.quarantine.CrashHistory.Crash;
 import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.DiskClass;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +54,18 @@ public final class Quarantines {
   public List<Crash> on(NodeId node) {
     Reported reported = byNode.get(node);
     return reported == null ? List.of() : reported.crashes.crashes();
+  }
+
+  /** Whether the node runs without a disk of this class. From 0.8.0 on it then opens none. */
+  public boolean hasPool(NodeId node, String diskClass) {
+    return on(node).stream().anyMatch(it -> it.culprit().isDiskOf(diskClass));
+  }
+
+  /** Whether that is why this disk is left out. */
+  public boolean explains(NodeId node, Disk disk) {
+    return disk.getState() == Disk.State.LEFT_OUT
+        && !disk.getDiskId().isEmpty()
+        && hasPool(node, DiskClass.orDefault(disk.getPool()));
   }
 
   /** Also of nodes that are down. */

@@ -16,8 +16,31 @@ import java.util.function.Predicate;
 /**
  * What the links between live nodes mean for one volume. The record does not show it, because a
  * replica beyond a failed link stays in sync until its eviction helps. Pure.
+ *
+ * @param connected its coordinator gets responses from every in-sync replica
  */
-public record VolumeLinks(VolumeRecord volume, LinkGraph links, Predicate<NodeId> alive) {
+public record VolumeLinks(
+    VolumeRecord volume, LinkGraph links, Predicate<NodeId> alive, boolean connected) {
+  public static VolumeLinks of(VolumeRecord volume, Connectivity network, Predicate<NodeId> alive) {
+    Optional<Attachment> attachment = volume.membership().attachment();
+    return new VolumeLinks(
+        volume,
+        network.links(),
+        alive,
+        attachment.isPresent() && network.isConnected(attachment.get().node(), volume.id()));
+  }
+
+  /** Whether probes to its replicas fail, but only because they need new connections. */
+  public boolean worksOnOldConnections() {
+    if (!connected) {
+      return false;
+    }
+    NodeId from = attached().orElseThrow();
+    List<NodeId> suspects = inSync().stream().filter(to -> links.delaysWrites(from, to)).toList();
+    return !suspects.isEmpty()
+        && suspects.stream().allMatch(to -> links.failsOnlyToConnect(from, to));
+  }
+
   private Optional<NodeId> attached() {
     return volume.membership().attachment().map(Attachment::node);
   }
@@ -33,6 +56,9 @@ public record VolumeLinks(VolumeRecord volume, LinkGraph links, Predicate<NodeId
 
   /** How many in-sync replicas on live nodes the attached node cannot write to. */
   public int replicasBeyond() {
+    if (worksOnOldConnections()) {
+      return 0;
+    }
     return attached()
         .map(from -> (int) inSync().stream().filter(to -> links.stallsWrites(from, to)).count())
         .orElse(0);
@@ -52,7 +78,9 @@ public record VolumeLinks(VolumeRecord volume, LinkGraph links, Predicate<NodeId
    */
   public Set<NodeId> toAvoid(NodeId user, Set<NodeId> storage) {
     if (attached().equals(Optional.of(user))) {
-      return links.toAvoid(user, inSync(), storage, volume.spec().copiesToWrite());
+      return worksOnOldConnections()
+          ? Set.of()
+          : links.toAvoid(user, inSync(), storage, volume.spec().copiesToWrite());
     }
     // An NFS client, or a node that forwards to the coordinator.
     boolean blocked =

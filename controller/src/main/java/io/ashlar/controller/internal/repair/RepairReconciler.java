@@ -14,6 +14,7 @@ import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.internal.Counters;
+import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.state.internal.FileSystemRepair;
 import io.ashlar.controller.state.internal.FileSystemRepair.State;
 import io.ashlar.controller.store.Records.Versioned;
@@ -21,6 +22,7 @@ import io.ashlar.model.Attachment;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -80,7 +82,10 @@ public final class RepairReconciler {
     if (!volume.visible()) {
       return end(stored, State.FAILED, "the volume was deleted");
     }
-    if (volume.operations().fencing().isPresent() || !cluster.nodes().isLivenessKnown()) {
+    if (!cluster.nodes().isLivenessKnown()) {
+      return Step.after(POLL_INTERVAL, "this controller has not heard from every node");
+    }
+    if (volume.operations().fencing().isPresent()) {
       return waitToStart(stored, "the volume's last node is not known to have stopped");
     }
     try {
@@ -143,18 +148,35 @@ public final class RepairReconciler {
     }
     return switch (reply.getState()) {
       case OPENING, UNRECOGNIZED ->
-          waitToStart(stored, "node %s has not opened the volume".formatted(node));
-      case READY ->
-          repair.dryRun() || !repair.snapshot().isEmpty()
-              ? waitToStart(stored, "the snapshot is not taken")
-              : requestSnapshot(stored);
+          proceed && !repair.dryRun()
+              ? Step.after(POLL_INTERVAL, "node %s reopens the volume after a restart", node)
+              : waitToStart(stored, "node %s has not opened the volume".formatted(node));
+      case READY -> ready(stored, proceed);
       case RUNNING -> Step.after(POLL_INTERVAL, "the tool is running");
       case CLEAN -> end(stored, State.CLEAN, "");
       case REPAIRED -> end(stored, State.REPAIRED, "");
       case CORRUPT -> end(stored, State.CORRUPT, "");
       case FAILED ->
-          end(stored, State.FAILED, "on node %s, %s".formatted(node, reply.getFailure()));
+          end(
+              stored,
+              State.FAILED,
+              "on node %s, %s%s"
+                  .formatted(
+                      node,
+                      reply.getFailure(),
+                      FullPools.describe(cluster, volume)
+                          .map(it -> ". Note that " + it)
+                          .orElse("")));
     };
+  }
+
+  private Step ready(Versioned<VolumeRecord> stored, boolean proceed) {
+    if (proceed) {
+      return Step.after(POLL_INTERVAL, "the tool is starting");
+    }
+    return of(stored).snapshot().isEmpty()
+        ? requestSnapshot(stored)
+        : waitToStart(stored, "the snapshot is not taken");
   }
 
   private RepairRequest request(VolumeRecord volume, FileSystemRepair repair, boolean proceed) {
@@ -164,7 +186,10 @@ public final class RepairReconciler {
             .setId(repair.requestedMillis())
             .setFsType(volume.fsType())
             .setDryRun(repair.dryRun())
-            .setProceed(proceed);
+            .setProceed(proceed)
+            .setLossAcknowledged(
+                DataLoss.of(volume).acknowledged()
+                    && cluster.volumes().allows(Feature.CAUSE_REPORTS));
     if (volume.key().isPresent() && !volume.key().get().needsClusterKey()) {
       // If the Secret is unreadable, the node uses that of a pod's last attempt.
       request.putAllSecrets(secrets.apply(volume.id()));

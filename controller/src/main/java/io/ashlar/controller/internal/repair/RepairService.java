@@ -64,6 +64,10 @@ public record RepairService(Cluster cluster, VolumeRecords records) {
     if (!dryRun && volume.publication().isPresent() && volume.publication().get().readOnly()) {
       return Optional.of("is attached read-only: stop its pods, or detach it");
     }
+    Optional<String> full = FullPools.describe(cluster, volume);
+    if (!dryRun && full.isPresent()) {
+      return Optional.of("needs free space for a repair, but " + full.get());
+    }
     if (!cluster.nodes().isLivenessKnown()) {
       return Optional.empty();
     }

@@ -106,21 +106,21 @@ public final class TargetChanges {
 
   /** On a random node, so that a repeated request gets past one that cannot reach the target. */
   private static void list(TargetRecord target, Movers movers, TargetCredentials credentials) {
-    String node =
-        Movers.pick(movers.all(), movers.platform().rng().nextInt(Integer.MAX_VALUE))
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.UNREACHABLE,
-                        "no storage node is reachable to check it: see 'ashlar node list'"))
-            .value();
+    var _ =
+        movers.onAnyNode(
+            movers.platform().rng().nextInt(Integer.MAX_VALUE),
+            node -> listOn(node, target, movers, credentials));
+  }
+
+  private static int listOn(
+      String node, TargetRecord target, Movers movers, TargetCredentials credentials) {
     ListManifestsRequest request =
         ListManifestsRequest.newBuilder()
             .setTarget(
                 credentials.access(new TargetKeys(movers, credentials).sync(target, node).target()))
             .setCreate(target.mayCreate())
             .build();
-    var _ = movers.call(node, TIMEOUT, stub -> Iterators.size(stub.listManifests(request)));
+    return movers.call(node, TIMEOUT, stub -> Iterators.size(stub.listManifests(request)));
   }
 
   private static RefusedException refusal(String name, String why) {

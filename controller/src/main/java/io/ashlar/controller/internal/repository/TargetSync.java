@@ -12,12 +12,10 @@ import io.ashlar.controller.internal.location.PendingNotes;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
-import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.BackupRecord.Phase;
 import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.Comparator;
@@ -131,30 +129,31 @@ public final class TargetSync {
     List<String> notes = notesFor(name, target);
     offeredNotes.put(name, hashes(notes));
     try {
-      NodeId node =
-          Movers.pick(movers.all(), turns.getOrDefault(name, 0))
-              .orElseThrow(
-                  () -> new RefusedException(Kind.UNREACHABLE, "no storage node is reachable"));
-      TargetKeys.Synced keyed = new TargetKeys(movers, credentials).sync(target, node.value());
-      Listing listing =
-          sync(
-              name,
-              target,
-              node.value(),
-              ListManifestsRequest.newBuilder()
-                  .setTarget(credentials.access(keyed.target()))
-                  .setCreate(target.mayCreate())
-                  .addAllAddNotes(notes)
-                  .build());
-      return keyed
-          .target()
-          .withOpen(listing.open)
-          .withRefusedNotes(listing.notesRefused && catalog.targets.allows(Feature.REFUSED_NOTES))
-          .listed(listing.warning.isEmpty() ? keyed.warning() : listing.warning);
+      return movers.onAnyNode(
+          turns.getOrDefault(name, 0), node -> listOn(node, name, target, notes));
     } catch (RefusedException | IllegalArgumentException failed) {
       turns.merge(name, 1, Integer::sum);
       return target.failed(target.withAdvice(name, failed.getMessage()));
     }
+  }
+
+  private TargetRecord listOn(String node, String name, TargetRecord target, List<String> notes) {
+    TargetKeys.Synced keyed = new TargetKeys(movers, credentials).sync(target, node);
+    Listing listing =
+        sync(
+            name,
+            target,
+            node,
+            ListManifestsRequest.newBuilder()
+                .setTarget(credentials.access(keyed.target()))
+                .setCreate(target.mayCreate())
+                .addAllAddNotes(notes)
+                .build());
+    return keyed
+        .target()
+        .withOpen(listing.open)
+        .withRefusedNotes(listing.notesRefused && catalog.targets.allows(Feature.REFUSED_NOTES))
+        .listed(listing.warning.isEmpty() ? keyed.warning() : listing.warning);
   }
 
   private record Listing(List<String> open, String warning, boolean notesRefused) {}

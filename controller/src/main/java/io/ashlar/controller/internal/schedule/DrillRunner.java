@@ -39,7 +39,7 @@ import java.util.function.Supplier;
 public final class DrillRunner {
   private static final Duration PLAN_INTERVAL = Duration.ofSeconds(5);
   private static final Duration CREATION_TIMEOUT = Duration.ofMinutes(10);
-  private static final Duration TIMEOUT = Duration.ofHours(24);
+  private static final Duration TIMEOUT_PER_TIB = Duration.ofHours(24);
 
   /** Outlasts a restart of a node. */
   private static final int INTERRUPTIONS_MAX = 10;
@@ -141,8 +141,10 @@ public final class DrillRunner {
     if (!drill(backup).restores() && backup.verification() != BackupRecord.Verification.RUNNING) {
       return Optional.of("it could not be verified: " + backup.problem());
     }
-    return isOlderThan(backup, TIMEOUT)
-        ? Optional.of("the drill did not finish within %d hours".formatted(TIMEOUT.toHours()))
+    Duration timeout =
+        TIMEOUT_PER_TIB.multipliedBy(1 + (backup.manifest().snapshot().sizeBytes() >> 40));
+    return isOlderThan(backup, timeout)
+        ? Optional.of("the drill did not finish within %d hours".formatted(timeout.toHours()))
         : Optional.empty();
   }
 

@@ -22,8 +22,7 @@ public final class GoodReplicas {
       Cluster cluster, VolumeRecord volume, Predicate<Member> which) {
     return volume.membership().members().stream()
         .filter(member -> member.inSync() && which.test(member))
-        .filter(member -> !cluster.health().isDefective(member))
-        .filter(member -> !cluster.health().isQuarantined(member))
+        .filter(cluster.health()::mayServe)
         .filter(member -> !cluster.nodes().dependencies().isStalled(member))
         .anyMatch(member -> cluster.nodes().isHeard(member.node()) && isComplete(cluster, member));
   }

@@ -61,7 +61,7 @@ public record Overdraft(List<Claim> victims, boolean certain) {
     return account.claims().stream()
         .filter(it -> it.kind() == Claim.Kind.COPY && !it.member().inSync())
         .filter(it -> it.volume().exists())
-        .filter(it -> it.pendingBytes() + (isReturning(it) ? 0 : it.heldBytes()) > 0)
+        .filter(it -> isReturning(it) ? needsMoreSpace(it) : it.pendingBytes() + it.heldBytes() > 0)
         .filter(it -> !isReturning(it) || it.measured())
         .filter(it -> Redundancy.of(ledger, it.volume(), Set.of()).inSync() > 0)
         .sorted(
@@ -69,6 +69,14 @@ public record Overdraft(List<Claim> victims, boolean certain) {
                 .thenComparingInt(it -> -Redundancy.of(ledger, it.volume(), Set.of()).inSync())
                 .thenComparingLong(it -> -it.pendingBytes()))
         .toList();
+  }
+
+  /**
+   * Whether it has to grow by more than the error of its size and its source's: a node announces
+   * neither before it has changed by a 64th, or by 1 MiB.
+   */
+  private static boolean needsMoreSpace(Claim returning) {
+    return returning.pendingBytes() > 2 * Math.max(1 << 20, returning.heldBytes() / 64);
   }
 
   private static boolean isReturning(Claim claim) {

@@ -9,7 +9,6 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Sha256;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.model.NodeId;
 import java.util.function.Predicate;
 
 /**
@@ -56,9 +55,6 @@ public record Succession(
 
   /** Returns the first proposal that any cluster has made. */
   private String decide(String target, String subject, String proposal) {
-    NodeId node =
-        Movers.pick(movers.all(), (int) cluster.rng().nextLong())
-            .orElseThrow(() -> new RefusedException(Kind.UNREACHABLE, "no node is reachable"));
     DecideRequest request =
         DecideRequest.newBuilder()
             .setTarget(credentials.access(target))
@@ -66,7 +62,11 @@ public record Succession(
             .setProposal(proposal)
             .build();
     String decision =
-        movers.call(node.value(), Movers.TIMEOUT, it -> it.decide(request)).getDecision();
+        movers
+            .onAnyNode(
+                (int) cluster.rng().nextLong(),
+                node -> movers.call(node, Movers.TIMEOUT, it -> it.decide(request)))
+            .getDecision();
     if (decision.isEmpty()) {
       throw new RefusedException(
           Kind.IN_PROGRESS,

@@ -64,8 +64,12 @@ record CrashFindings(
     return new Finding(
         Severity.WARNING,
         FindingCode.REPEATED_CRASH,
-        "Node %s has quarantined %s, which ended its daemon twice (%s)."
-            .formatted(node, part, crash.reason()),
+        "Node %s has quarantined %s, which ended its daemon twice (%s).%s"
+            .formatted(
+                node,
+                part,
+                crash.reason(),
+                culprit.kind() == Culprit.Kind.DISK ? " Its pool stays closed meanwhile." : ""),
         "The data is untouched. To retry, restart that daemon: delete its pod, or run 'systemctl"
             + " restart ashlar-node'. This is a bug, so report it with:",
         "ashlar support-bundle",
@@ -74,7 +78,7 @@ record CrashFindings(
   }
 
   private Finding invalid(VolumeRecord record, String violation) {
-    boolean rollback = RecordValidation.lacksRollbackSnapshot(record);
+    boolean rollback = RecordValidation.lacksRollbackSnapshot(record) && record.visible();
     return new Finding(
         Severity.CRITICAL,
         FindingCode.RECORD_INVALID,

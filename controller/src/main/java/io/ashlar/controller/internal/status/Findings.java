@@ -1,6 +1,7 @@
 package io.ashlar.controller.internal.status;
 
 import io.ashlar.control.v1.Disk;
+import io.ashlar.controller.internal.health.PoolCondition;
 import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.status.Finding.Severity;
@@ -85,10 +86,18 @@ final class Findings {
   /**
    * @param largest names the volumes that hold the most of a pool; empty if that is unknown
    */
-  static List<Finding> ofReachableNode(NodeStatus node, Function<PoolId, String> largest) {
+  static List<Finding> ofReachableNode(
+      NodeStatus node,
+      Function<String, PoolCondition> condition,
+      Function<PoolId, String> largest) {
     NodeId id = node.id();
     List<Finding> findings = new ArrayList<>();
-    node.record().pools().forEach(pool -> ofPool(id, pool, largest).ifPresent(findings::add));
+    for (PoolState pool : node.record().pools()) {
+      switch (condition.apply(pool.name())) {
+        case WORKING, FAILED -> ofPool(id, pool, largest).ifPresent(findings::add);
+        case QUARANTINED, UNEXPLAINED -> {} // RepeatedCrash is the finding of a quarantine
+      }
+    }
     if (node.record().scheduling() != Scheduling.ACTIVE) {
       findings.add(
           new Finding(

@@ -28,9 +28,14 @@ import java.util.stream.Stream;
  */
 record LastResorts(Cluster cluster, Optional<Catalog> backups, Predicate<NodeId> lockedOut) {
   Finding addedTo(Finding finding) {
-    for (Finding.Subject subject : finding.volumes()) {
-      Optional<VolumeRecord> volume = cluster.cachedVolume(subject.id());
-      List<Action> choices = volume.isEmpty() ? List.of() : of(finding.kind(), volume.get());
+    // A deleted volume stays for its clones, so they have to go first.
+    List<VolumeRecord> volumes =
+        finding.volumes().stream()
+            .flatMap(it -> cluster.cachedVolume(it.id()).stream())
+            .sorted(Comparator.comparing(VolumeRecord::deleted))
+            .toList();
+    for (VolumeRecord volume : volumes) {
+      List<Action> choices = of(finding.kind(), volume);
       if (choices.size() > 1 && finding.kind() == FindingCode.DATA_LOST) {
         return finding.withCommand(choices.getFirst().command()).offering(choices);
       }
@@ -76,9 +81,11 @@ record LastResorts(Cluster cluster, Optional<Catalog> backups, Predicate<NodeId>
   }
 
   private List<Action> afterLoss(VolumeRecord volume) {
-    // A node that is locked out, is about to be adopted, or has yet to report may have the data.
+    // A quarantined replica may have the data. So may a node that is locked out, is about to be
+    // adopted, or has yet to report.
     if (!isIdle(volume)
         || volume.replicas().stream().map(Member::node).anyMatch(lockedOut)
+        || isAwaitingRetry(volume)
         || StartFindings.awaitsAbsentPool(cluster, volume)
         || !cluster.nodes().isLivenessKnown()
         || reachable().anyMatch(it -> !cluster.nodes().observations().isCurrent(it))) {
@@ -101,6 +108,12 @@ record LastResorts(Cluster cluster, Optional<Catalog> backups, Predicate<NodeId>
             .warning(
                 "After an acknowledgement, the lost blocks stay unreadable until they are"
                     + " overwritten."));
+  }
+
+  private boolean isAwaitingRetry(VolumeRecord volume) {
+    return volume.replicas().stream()
+        .anyMatch(
+            it -> cluster.health().isQuarantined(it) && cluster.nodes().isReachable(it.node()));
   }
 
   /** An unverified record may not name the replicas that were added since the store's backup. */

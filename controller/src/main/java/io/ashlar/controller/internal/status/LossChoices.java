@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.health.VolumeHealth;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.internal.EvictionTime;
 import io.ashlar.controller.state.internal.MemberGroup;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
@@ -15,7 +16,6 @@ import io.ashlar.model.internal.Durability.Departure;
 import io.ashlar.model.internal.ReplicaVersions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -42,17 +42,26 @@ record LossChoices(Cluster cluster, Optional<Catalog> backups) {
               "A promotion returns to the replica on %s, and discards everything written since the volume went back, flushed or not. Take a backup first to keep that too, and detach the volume."
                   .formatted(kept)));
     }
-    return List.of(
-        promote.warning(
-            "Nothing has been written since the volume went back, so promoting the replica on %s discards only what is written from now on. Detach the volume first."
-                .formatted(kept)),
-        acknowledge);
+    String warning =
+        volume.membership().inUse()
+            ? "No write since the volume went back has been reported yet, but it is attached, and"
+                + " promoting the replica on %s discards any. Detach the volume, and check again."
+            : "Nothing has been written since the volume went back, so promoting the replica on %s"
+                + " discards only what is written from now on.";
+    return List.of(promote.warning(warning.formatted(kept)), acknowledge);
   }
 
   private boolean isWrittenSinceDivergence(VolumeRecord volume) {
     long ceiling = Long.MAX_VALUE;
     for (Departure each : volume.membership().durable().withOnlyDiverged().departures()) {
       ceiling = Math.min(ceiling, each.ceiling());
+    }
+    // An inventory can be 20 seconds old. A detach and a flush report are known at once.
+    Membership known = cluster.nodes().observations().flushes().applyTo(volume).membership();
+    for (long version : List.of(known.settled(), known.durable().flushed())) {
+      if (Version.sequence(version) > 0 && version > ceiling) {
+        return true;
+      }
     }
     for (Member member : volume.replicas()) {
       Optional<ReplicaVersions> versions =
@@ -75,16 +84,64 @@ record LossChoices(Cluster cluster, Optional<Catalog> backups) {
    */
   List<Action> withoutReplicas(VolumeRecord volume, Optional<NodeId> survivor) {
     long reached = survivor.map(it -> reachedOn(it, volume)).orElse(Version.NONE);
-    boolean complete = survivor.isPresent() && hasAllKnownWrites(volume, reached);
-    List<Action> choices = new ArrayList<>();
     Optional<BackupRecord> backup = newestBackup(volume);
-    if (backup.isPresent()
-        && !complete
-        && (survivor.isEmpty() || backup.get().manifest().snapshot().version() > reached)) {
-      choices.add(restore(volume, backup.get(), survivor));
+    if (survivor.isEmpty()) {
+      return backup.isEmpty()
+          ? List.of(delete(volume))
+          : List.of(restore(volume, backup.get(), ""), delete(volume));
     }
-    choices.add(survivor.isPresent() ? promote(volume, survivor.get(), complete) : delete(volume));
-    return choices;
+    NodeId node = survivor.get();
+    boolean complete = hasAllKnownWrites(volume, node, reached);
+    Action promote =
+        promote(
+            volume,
+            node,
+            complete
+                ? "The replica on %s has every write that was recorded when the volume was detached. Only if no other replica can return: a promotion discards newer snapshots, and the last minute's writes if a failure ended that attachment."
+                    .formatted(node)
+                : describeMissedWrites(volume, node));
+    if (backup.isEmpty()) {
+      return List.of(promote);
+    }
+    if (complete) {
+      return List.of(promote, restore(volume, backup.get(), ""));
+    }
+    return backup.get().manifest().snapshot().version() > reached
+        ? List.of(
+            restore(volume, backup.get(), ", which is newer than the replica on " + node), promote)
+        : List.of(
+            promote,
+            restore(volume, backup.get(), ", which is no newer than the replica on " + node));
+  }
+
+  /**
+   * A replica is evicted because a write was waiting for it, so it must be assumed to lack some.
+   */
+  private String describeMissedWrites(VolumeRecord volume, NodeId node) {
+    Optional<EvictionTime> eviction = evictionOf(volume, node);
+    if (eviction.isEmpty()) {
+      return "Only if no other replica can return: a promotion discards the writes that the one on %s has missed."
+          .formatted(node);
+    }
+    return "Only if no other replica can return: the one on %s has been out of sync since %s, and a promotion discards the writes that it has missed."
+        .formatted(node, toSeconds(eviction.get().millis()));
+  }
+
+  /** Empty if the replica has gone back in time since, and so lacks earlier writes too. */
+  private Optional<EvictionTime> evictionOf(VolumeRecord volume, NodeId node) {
+    Optional<Member> member = volume.membership().memberOn(node);
+    if (member.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<ObservedReplica> seen =
+        cluster.nodes().observations().replica(member.get(), volume.id());
+    return seen.isEmpty() || seen.get().isOlderThanItsDeparture(member.get())
+        ? Optional.empty()
+        : EvictionTime.of(volume, member.get());
+  }
+
+  private static Instant toSeconds(long millis) {
+    return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS);
   }
 
   /** A node that reports no versions leaves only what the record knows. */
@@ -98,10 +155,17 @@ record LossChoices(Cluster cluster, Optional<Catalog> backups) {
     return reached;
   }
 
-  /** As for an image of a volume that has only been read since. */
-  private boolean hasAllKnownWrites(VolumeRecord volume, long reached) {
+  /**
+   * As for an image of a volume that has only been read since. For an attached volume or an evicted
+   * replica, the recorded flush is only a lower bound.
+   */
+  private boolean hasAllKnownWrites(VolumeRecord volume, NodeId node, long reached) {
     Membership record = volume.membership();
     return cluster.isSure(volume)
+        && record.memberOn(node).filter(Member::inSync).isPresent()
+        && !record.inUse()
+        && record.coordinator().isEmpty()
+        && volume.operations().fencing().isEmpty()
         && record.durable().flushed() != Version.NONE
         && reached >= record.durable().flushed()
         && (Version.sequence(record.settled()) == 0 || reached >= record.settled());
@@ -116,13 +180,10 @@ record LossChoices(Cluster cluster, Optional<Catalog> backups) {
         .max(Comparator.comparingInt(BackupRecord::snapshot));
   }
 
-  private static Action restore(
-      VolumeRecord volume, BackupRecord backup, Optional<NodeId> survivor) {
-    Instant taken = Instant.ofEpochMilli(backup.createdMillis()).truncatedTo(ChronoUnit.SECONDS);
+  private static Action restore(VolumeRecord volume, BackupRecord backup, String comparison) {
     String warning =
         "Only if no other replica can return: a restore loses the writes since the backup of %s%s."
-            .formatted(
-                taken, survivor.map(it -> ", which is newer than the replica on " + it).orElse(""));
+            .formatted(toSeconds(backup.createdMillis()), comparison);
     if (volume.spec().claim().isEmpty()) {
       return Action.Verb.BACKUP_RESTORE
           .with(backup.id(), "restored-" + backup.id())
@@ -134,14 +195,8 @@ record LossChoices(Cluster cluster, Optional<Catalog> backups) {
         .warning(warning);
   }
 
-  private static Action promote(VolumeRecord volume, NodeId node, boolean complete) {
-    String warning =
-        complete
-            ? "The replica on %s has every write that is known to be flushed. Only if no other"
-                + " replica can return: a promotion discards any later ones, and newer snapshots."
-            : "Only if no other replica can return: a promotion discards the writes that the one on"
-                + " %s has missed.";
-    return Action.Verb.VOLUME_PROMOTE.with(volume.id(), node).warning(warning.formatted(node));
+  private static Action promote(VolumeRecord volume, NodeId node, String warning) {
+    return Action.Verb.VOLUME_PROMOTE.with(volume.id(), node).warning(warning);
   }
 
   private static Action delete(VolumeRecord volume) {

@@ -100,8 +100,8 @@ record MountFindings(Cluster cluster, Function<VolumeRecord, String> name) {
               + " one writable mount.";
       case MOUNT_REFUSED ->
           "Correct the PersistentVolume's mountOptions, or load the file system's kernel module;"
-              + " the node's kernel log names the cause. If a pool is full, free space. Otherwise"
-              + " check the file system with 'ashlar volume repair --dry-run'.";
+              + " the node's kernel log names the cause. Otherwise check the file system with"
+              + " 'ashlar volume repair --dry-run'.";
       case EXPANSION_FAILED ->
           "Restart the pod, because the file system grows when it is mounted. If the error remains,"
               + " give the node daemon CAP_SYS_RESOURCE, or move the files to a new claim with"

@@ -43,10 +43,16 @@ final class NetworkFindings {
 
   private final Connectivity network;
   private final List<NodeStatus> nodes;
+  private final List<VolumeRecord> volumes;
   private final Set<NodeId> alive;
   private final Predicate<NodeId> usesVolumes;
 
-  NetworkFindings(Connectivity network, List<NodeStatus> nodes, Predicate<NodeId> usesVolumes) {
+  NetworkFindings(
+      Connectivity network,
+      List<NodeStatus> nodes,
+      List<VolumeRecord> volumes,
+      Predicate<NodeId> usesVolumes) {
+    this.volumes = volumes;
     this.network = network;
     this.nodes = nodes;
     this.alive =
@@ -141,6 +147,18 @@ final class NetworkFindings {
   }
 
   private String advice(List<NodeStatus> affected, String otherwise) {
+    for (NodeStatus node : affected) {
+      Optional<String> error = network.socketError(node.id());
+      if (error.isPresent()) {
+        return "The daemon of node %s cannot create sockets (%s): raise its limit of open files, or restart it."
+            .formatted(node.id(), error.get());
+      }
+    }
+    if (volumes.stream()
+        .anyMatch(it -> VolumeLinks.of(it, network, alive::contains).worksOnOldConnections())) {
+      return "Established connections work, so their volumes stay, but new ones fail. Check the"
+          + " firewall and the connection tracking table.";
+    }
     return affected.stream()
             .flatMap(it -> faults(it.id()))
             .anyMatch(it -> it.state() == LinkQuality.State.MTU_MISMATCH)
@@ -256,10 +274,11 @@ final class NetworkFindings {
     List<Member> members = volume.membership().members();
     List<NodeId> inSync = members.stream().filter(Member::inSync).map(Member::node).toList();
     Optional<NodeId> attached = volume.membership().attachment().map(Attachment::node);
-    if (attached.filter(node -> stalls(volume, node, inSync)).isPresent()) {
+    VolumeLinks links = VolumeLinks.of(volume, network, alive::contains);
+    if (attached.isPresent()
+        && stalls(volume, attached.get(), links.worksOnOldConnections() ? List.of() : inSync)) {
       return Impact.STALLED;
     }
-    VolumeLinks links = new VolumeLinks(volume, network.links(), alive::contains);
     if (links.replicasBeyond() > 0) {
       return links.blockWrites() ? Impact.BLOCKED : Impact.DEGRADED;
     }

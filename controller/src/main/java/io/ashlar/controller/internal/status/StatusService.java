@@ -200,6 +200,7 @@ public final class StatusService {
     return new NetworkFindings(
         cluster.nodes().connectivity(),
         nodes,
+        records,
         node ->
             !cluster.volumesOn(node).isEmpty()
                 || records.stream().anyMatch(it -> Share.of(it).client(node).isPresent()));
@@ -277,7 +278,9 @@ public final class StatusService {
   private List<Finding> findingsOf(NodeStatus node) {
     if (node.reachable()) {
       return Findings.ofReachableNode(
-          node, pool -> new LargestVolumes(cluster, lookups.get()::displayName).in(pool));
+          node,
+          diskClass -> cluster.nodes().poolCondition(node.id(), diskClass),
+          pool -> new LargestVolumes(cluster, lookups.get()::displayName).in(pool));
     }
     List<VolumeRecord> volumes =
         cluster.volumesOn(node.id()).stream().map(Versioned::value).toList();
@@ -325,7 +328,9 @@ public final class StatusService {
     all.addAll(NodePoolFindings.of(nodes, unguarded.get(), this::holdsReplicas));
     samples.forEach(
         (node, sample) -> {
-          sample.getDisksList().forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add));
+          sample.getDisksList().stream()
+              .filter(disk -> !cluster.nodes().observations().quarantines().explains(node, disk))
+              .forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add));
           all.addAll(FillingFindings.ofDisks(node, sample.getDisksList()));
           FillingFindings.ofHost(node, sample.getDisksList()).ifPresent(all::add);
           Findings.ofFrontEnd(node, sample.getFrontEnd(), sample.getFrontEndWarning())

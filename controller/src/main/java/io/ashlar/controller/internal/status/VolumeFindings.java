@@ -135,7 +135,7 @@ final class VolumeFindings {
               FindingCode.VOLUME_UNAVAILABLE,
               it -> it.health().available() == 0 && it.causes().contains(Cause.LOCKOUT),
               "in-sync replicas on nodes that are locked out",
-              "No data is lost. Follow the finding about those nodes' certificates or clocks.",
+              "No loss is known. Follow the finding about those nodes' certificates or clocks.",
               INSPECT),
           new Rule(
               Severity.CRITICAL,
@@ -216,7 +216,7 @@ final class VolumeFindings {
               FindingCode.VOLUME_STALLED,
               it -> it.health().has(VolumeFault.Kind.STALLED),
               "I/O that cannot complete",
-              "No data is lost, and I/O continues once the cause is repaired. To find it:",
+              "No loss is known, and I/O continues once the cause is repaired. To find it:",
               "ashlar volume diagnose VOLUME"),
           new Rule(
               Severity.WARNING,

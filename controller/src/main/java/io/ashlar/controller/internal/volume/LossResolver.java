@@ -187,7 +187,7 @@ final class LossResolver {
       if (seen.isEmpty() || seen.get().incomplete()) {
         return "it went back to the middle of a resync";
       }
-    } else if (presence.isDefect()) {
+    } else if (!presence.mayServe()) {
       return "it is " + presence.text();
     } else if (chosen.state() != ReplicaState.OUTDATED) {
       return "it is incomplete (" + chosen.state() + ")";

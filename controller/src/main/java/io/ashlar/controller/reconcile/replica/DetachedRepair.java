@@ -230,7 +230,7 @@ public final class DetachedRepair {
             .findFirst();
     List<Member> sources =
         membership.members().stream()
-            .filter(member -> member.inSync() && !cluster.health().isDefective(member))
+            .filter(member -> member.inSync() && cluster.health().mayServe(member))
             .filter(member -> cluster.nodes().isReachable(member.node()))
             .toList();
     // If the link between two sources has failed, a third replica's node may reach both.

@@ -140,7 +140,7 @@ public final class ReplicaReplacement {
         && !cluster.nodes().connectivity().isCutOff(member.node())
         && !cluster.nodes().isDraining(member.node())
         && !DrainPolicy.isEvacuating(cluster.nodes(), member.node())
-        && !cluster.nodes().hasFailedPool(member)
+        && cluster.nodes().poolCondition(member.node(), member.pool()).isOpen()
         && !cluster.nodes().dependencies().isStalled(member)
         && !cluster.health().isQuarantined(member)
         && (member.inSync() || !cannotResync(member));
@@ -173,9 +173,17 @@ public final class ReplicaReplacement {
   public Optional<Member> gone(VolumeRecord record) {
     return record.membership().members().stream()
         .filter(member -> !member.inSync() && cluster.nodes().isReachable(member.node()))
-        .filter(member -> hasSource(record, member))
+        .filter(member -> hasSource(record, member) && !mayBeHidden(member))
         .filter(member -> existsOnNode(record, member).equals(Optional.of(false)))
         .findFirst();
+  }
+
+  /** A node lists no replica of a quarantined pool. */
+  private boolean mayBeHidden(Member member) {
+    return switch (cluster.nodes().poolCondition(member.node(), member.pool())) {
+      case QUARANTINED, UNEXPLAINED -> true;
+      case WORKING, FAILED -> cluster.health().isQuarantined(member);
+    };
   }
 
   /** Empty if the node does not respond. */

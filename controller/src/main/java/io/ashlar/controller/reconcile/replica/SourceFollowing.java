@@ -88,7 +88,7 @@ final class SourceFollowing {
   private boolean canBeCopied(Member member) {
     return member.inSync()
         && cluster.nodes().isReachable(member.node())
-        && !cluster.health().isDefective(member);
+        && cluster.health().mayServe(member);
   }
 
   private boolean isArriving(VolumeRecord source, VolumeRecord clone) {
@@ -115,7 +115,7 @@ final class SourceFollowing {
     return cluster.nodes().isReachable(member.node())
         && !cluster.nodes().isDraining(member.node())
         && !cluster.nodes().connectivity().isCutOff(member.node())
-        && !cluster.nodes().hasFailedPool(member)
+        && cluster.nodes().poolCondition(member.node(), member.pool()).isOpen()
         && !cluster.nodes().dependencies().isStalled(member)
         && !cluster.health().isQuarantined(member);
   }

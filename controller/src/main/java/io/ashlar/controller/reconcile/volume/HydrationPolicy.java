@@ -42,7 +42,7 @@ final class HydrationPolicy {
                     member.inSync()
                         && !member.leaving()
                         && cluster.nodes().isReachable(member.node())
-                        && !observations.presence(member).isDefect()
+                        && observations.presence(member).mayServe()
                         && observations.corruption(member, volume.id()).count() == 0);
   }
 }

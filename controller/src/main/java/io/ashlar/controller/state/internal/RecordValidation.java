@@ -2,12 +2,8 @@ package io.ashlar.controller.state.internal;
 
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.model.Member;
-import io.ashlar.model.Membership;
-import io.ashlar.model.Snapshot;
-import java.util.HashSet;
+import io.ashlar.model.internal.MembershipValidation;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * What a coordinator relies on in a volume's record. No transition breaks these rules, so only an
@@ -21,34 +17,14 @@ public final class RecordValidation {
     if (!record.exists()) {
       return Optional.empty();
     }
-    Membership membership = record.membership();
-    if (lacksRollbackSnapshot(record)) {
-      return Optional.of(
-          "names a rollback to snapshot %d, which the volume lacks"
-              .formatted(membership.rollback()));
-    }
     if (record.spec().sizeBytes() <= 0) {
       return Optional.of("has a size of %d bytes".formatted(record.spec().sizeBytes()));
     }
-    Set<Long> replicas = new HashSet<>();
-    for (Member member : membership.members()) {
-      if (!replicas.add(member.replica())) {
-        return Optional.of("lists replica %x twice".formatted(member.replica()));
-      }
-    }
-    int previous = 0;
-    for (Snapshot snapshot : membership.snapshots()) {
-      if (snapshot.number() <= previous) {
-        return Optional.of("lists snapshot %d out of order".formatted(snapshot.number()));
-      }
-      previous = snapshot.number();
-    }
-    return Optional.empty();
+    return MembershipValidation.violation(record.membership());
   }
 
   public static boolean lacksRollbackSnapshot(VolumeRecord record) {
-    int rollback = record.membership().rollback();
-    return rollback != 0 && record.membership().snapshot(rollback).isEmpty();
+    return MembershipValidation.lacksRollbackSnapshot(record.membership());
   }
 
   /** Before a node gets the record, or the volume. */

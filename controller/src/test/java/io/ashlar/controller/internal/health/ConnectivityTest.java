@@ -33,7 +33,8 @@ final class ConnectivityTest {
               .collect(Collectors.toMap(it -> it, _ -> LinkQuality.DOWN));
       network.report(
           node(from),
-          new Connectivity.Report(1, true, unreachable, unreachable.size() < count - 1, ""));
+          new Connectivity.Report(
+              1, true, unreachable, unreachable.size() < count - 1, "", Set.of(), ""));
     }
     now += Connectivity.SETTLE_TIME.toNanos();
   }
@@ -79,11 +80,11 @@ final class ConnectivityTest {
     assertThat(network.brokenLinks()).isEmpty();
 
     silent.clear();
-    network.report(node(3), new Connectivity.Report(2, true, Map.of(), true, ""));
+    network.report(node(3), new Connectivity.Report(2, true, Map.of(), true, "", Set.of(), ""));
     now += Connectivity.SETTLE_TIME.toNanos() / 2;
     assertThat(network.brokenLinks()).isEmpty();
 
-    network.report(node(3), new Connectivity.Report(2, false, Map.of(), true, ""));
+    network.report(node(3), new Connectivity.Report(2, false, Map.of(), true, "", Set.of(), ""));
     now += Connectivity.SETTLE_TIME.toNanos();
     assertThat(network.brokenLinks()).isEmpty();
   }

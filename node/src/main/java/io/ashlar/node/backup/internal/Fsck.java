@@ -3,6 +3,7 @@ package io.ashlar.node.backup.internal;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.mount.CommandException;
 import io.ashlar.node.mount.FileSystemKind;
+import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.Mounter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +25,8 @@ public record Fsck(Mounter mounter, Path scratch, Confinement confinement) {
               + "|(can't|cannot|couldn't|could not|failed to|unable to) (m|c|re)?(alloc|memalign)"
               + "|(alloc|memalign) failed|(cannot|failed to) create .*thread");
 
-  private static final Duration TIMEOUT = Duration.ofHours(4);
+  private static final Duration TIMEOUT_PER_TIB = Duration.ofHours(4);
+  private static final FileSystems PROBES = new FileSystems(Duration.ofMinutes(1));
 
   /** e2fsck(8). Below it, only what a crash leaves behind was corrected, as at a mount. */
   private static final int E2FSCK_UNCORRECTED = 4;
@@ -49,9 +51,21 @@ public record Fsck(Mounter mounter, Path scratch, Confinement confinement) {
     };
   }
 
+  /** Throws unless e2fsck has reached a verdict. */
+  public ChildProcess.Result e2fsck(String flags, Path device) throws IOException {
+    String[] command = {"e2fsck", flags, device.toString()};
+    ChildProcess.Result result = confined(E2FSCK_VERDICT_MAX, device, command);
+    if (!PROBES.ext4().isVerdict(result.exitCode(), device)) {
+      throw ChildProcess.failure(List.of(command), result);
+    }
+    return result;
+  }
+
   /** Throws unless the checker reached a verdict. */
-  public ChildProcess.Result confined(int verdictMax, String... command) throws IOException {
-    ChildProcess.Result result = ChildProcess.exclusive(TIMEOUT, confinement.wrap(command));
+  public ChildProcess.Result confined(int verdictMax, Path device, String... command)
+      throws IOException {
+    Duration timeout = TIMEOUT_PER_TIB.multipliedBy(1 + (PROBES.sizeBytes(device) >> 40));
+    ChildProcess.Result result = ChildProcess.exclusive(timeout, confinement.wrap(command));
     if (!result.isOk() && OUT_OF_MEMORY.matcher(result.errors() + result.output()).find()) {
       throw new IOException(
           ("%s needs more than the %d MiB of memory that the node can spare: raise the node"
@@ -65,8 +79,7 @@ public record Fsck(Mounter mounter, Path scratch, Confinement confinement) {
   }
 
   private String checkExt4(Path device) throws IOException {
-    ChildProcess.Result result =
-        confined(E2FSCK_VERDICT_MAX, "e2fsck", "-f", "-p", device.toString());
+    ChildProcess.Result result = e2fsck("-fp", device);
     return result.exitCode() < E2FSCK_UNCORRECTED
         ? ""
         : errors("e2fsck", device, result.output() + result.errors());
@@ -78,12 +91,12 @@ public record Fsck(Mounter mounter, Path scratch, Confinement confinement) {
       mounter.mount(device, scratch, FileSystemKind.XFS.type(), List.of("nouuid"));
       mounter.unmount(scratch);
     } catch (CommandException failed) {
-      if (failed.timedOut() || failed.busy()) {
+      if (!Mounter.reportsCorruption(failed) && !Mounter.reportsInvalid(failed)) {
         throw failed;
       }
       return errors("mount", device, failed.getMessage());
     }
-    ChildProcess.Result result = confined(1, xfsRepair("-n", device));
+    ChildProcess.Result result = confined(1, device, xfsRepair("-n", device));
     return result.isOk() ? "" : errors("xfs_repair", device, result.errors() + result.output());
   }
 

@@ -81,6 +81,11 @@ final class PeerProbes {
     return report;
   }
 
+  /** Whether a link has shown a fault recently. */
+  boolean suspectsPeer() {
+    return watched().findAny().isPresent();
+  }
+
   private Stream<NodeAddress> known() {
     return histories.keySet().stream().sorted(after(self.value()));
   }

@@ -13,6 +13,7 @@ import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.gateway.GatewayFiles;
 import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +55,8 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
   private volatile Optional<NetworkReport> report = Optional.empty();
   private volatile HostPort listening;
   private volatile boolean measures;
+  private volatile boolean reportsCauses;
+  private Supplier<List<String>> connectedVolumes = List::of;
   private Runnable stopListening = () -> {};
   private long rounds;
 
@@ -83,7 +87,9 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
    *
    * @param advertise told of every later address
    */
-  public void start(Server server, Consumer<HostPort> advertise) throws IOException {
+  public void start(Server server, Consumer<HostPort> advertise, Supplier<List<String>> connected)
+      throws IOException {
+    connectedVolumes = connected;
     stopListening = server.listen(listening);
     LOG.info("event=replication_listening address={}", listening);
     var _ =
@@ -93,12 +99,29 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
 
   private void round(Server server, Consumer<HostPort> advertise) {
     try {
-      if (rounds++ % ROUNDS_PER_REFRESH == 0) {
+      Optional<String> socketError = socketError();
+      // Listing the interfaces takes a socket too.
+      if (socketError.isEmpty() && rounds++ % ROUNDS_PER_REFRESH == 0) {
         follow(server, advertise);
       }
-      publish(probes.round(peers, measures).setMissingNetwork(address.missingNetwork()).build());
+      NetworkReport.Builder next =
+          probes.round(peers, measures).setMissingNetwork(address.missingNetwork());
+      if (reportsCauses && probes.suspectsPeer()) {
+        next.addAllConnectedVolumes(connectedVolumes.get());
+        socketError.ifPresent(next::setSocketError);
+      }
+      publish(next.build());
     } catch (IOException | RuntimeException failed) {
       RARE.warn("round", "event=network_check_failed reason=\"{}\"", failed.toString());
+    }
+  }
+
+  private static Optional<String> socketError() {
+    try {
+      SocketChannel.open().close();
+      return Optional.empty();
+    } catch (IOException failed) {
+      return Optional.of(String.valueOf(failed.getMessage()));
     }
   }
 
@@ -141,6 +164,7 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
       if (Feature.LINK_REPORTS.enabledAt(reply.getFeatureLevel())) {
         measures = true;
       }
+      reportsCauses |= Feature.CAUSE_REPORTS.enabledAt(reply.getFeatureLevel());
     };
   }
 

@@ -9,6 +9,7 @@ import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.runtime.ReplicaHost;
@@ -39,6 +40,7 @@ final class ReplicaInventory {
       boolean complete,
       boolean shardMissing,
       boolean needsSource,
+      boolean quarantined,
       List<Long> corrupt) {}
 
   private record Sample(
@@ -115,6 +117,7 @@ final class ReplicaInventory {
       SnapshotSpace known = old == null ? SnapshotSpace.NONE : old.sample.space;
       Sample now =
           sample(
+              replicas,
               machine,
               store,
               measureSnapshots ? SnapshotSpace.of(store.reclaimableBytes()) : known);
@@ -151,7 +154,8 @@ final class ReplicaInventory {
         || store.meta().incomplete().filter(it -> it.attempt() < 0).isPresent();
   }
 
-  private static Sample sample(ReplicaMachine machine, ReplicaStore store, SnapshotSpace space) {
+  private static Sample sample(
+      ReplicaHost host, ReplicaMachine machine, ReplicaStore store, SnapshotSpace space) {
     return new Sample(
         new Condition(
             store.meta().incarnation(),
@@ -159,6 +163,8 @@ final class ReplicaInventory {
             machine.whole(),
             lacksDisk(store),
             store.meta().source().isPresent(),
+            Feature.CAUSE_REPORTS.enabledAt(host.featureLevel())
+                && host.isQuarantined(store.meta().volume()),
             store.corruptBlocks()),
         store.mappedBlocks() * Blocks.BLOCK_BYTES,
         store.storedBytes(),
@@ -197,7 +203,7 @@ final class ReplicaInventory {
       if (sampled && (!reply.getChangesOnly() || entry.version > request.getChangedSince())) {
         // Read again, so that the promised epoch is of the same moment as the view.
         ReplicaInfo.Builder info =
-            info(machine, store, sample(machine, store, entry.sample.space))
+            info(machine, store, sample(pool.replicas(), machine, store, entry.sample.space))
                 .setPool(pool.diskClass());
         if (request.getDetailed()) {
           info.addAllSnapshots(MembershipMapping.messages(store.snapshots()));
@@ -234,6 +240,7 @@ final class ReplicaInventory {
         .setWatermark(sample.watermark)
         .setSizeBytes(meta.sizeBytes())
         .setNeedsSource(condition.needsSource)
+        .setQuarantined(condition.quarantined)
         .setCorruptBlocks(condition.corrupt.size())
         .addAllCorruptAddresses(condition.corrupt.stream().limit(CORRUPT_ADDRESSES_MAX).toList());
   }

@@ -6,10 +6,12 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.AttachedVolume;
 import io.ashlar.node.attach.DeviceInUseException;
 import io.ashlar.node.attach.DeviceState;
+import io.ashlar.node.attach.FailingAttachment;
 import io.ashlar.node.attach.IoStatusSource;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.frontend.fuse.holder.Holder;
 import io.ashlar.node.frontend.fuse.holder.HolderClient;
+import io.ashlar.node.loop.internal.FailureLatch;
 import io.ashlar.node.mount.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ public final class FuseAttacher implements VolumeAttacher, IoStatusSource, AutoC
   private final HolderClient client;
   private final FuseFrontend frontend;
   private final MemoryDevice device;
+  public final FailingAttachment attachment;
   private volatile FormatState format = FormatState.NEVER_FORMATTED;
 
   public FuseAttacher(Path folder) throws IOException {
@@ -45,6 +48,7 @@ public final class FuseAttacher implements VolumeAttacher, IoStatusSource, AutoC
     client = new HolderClient(folder.resolve("holder.sock"), Duration.ofSeconds(5));
     frontend = new FuseFrontend(options, client);
     device = new MemoryDevice(folder.resolve("disk.img"), SIZE_BYTES, 0);
+    attachment = new FailingAttachment(device);
   }
 
   public void failIo(boolean fail) {
@@ -89,7 +93,9 @@ public final class FuseAttacher implements VolumeAttacher, IoStatusSource, AutoC
   @Override
   public AttachedVolume attach(VolumeId volume, Map<String, String> secrets) throws IOException {
     try {
-      frontend.attach(new FuseFrontend.Exposure(volume, 1, SIZE_BYTES, false, device, device.loop));
+      frontend.attach(
+          new FuseFrontend.Exposure(
+              volume, 1, SIZE_BYTES, false, attachment.device(), device.loop));
     } catch (DeviceBusyException busy) {
       throw new DeviceInUseException(busy);
     }
@@ -102,6 +108,11 @@ public final class FuseAttacher implements VolumeAttacher, IoStatusSource, AutoC
         .find(volume)
         .filter(it -> it.isConnected() && !resuming)
         .map(it -> new AttachedVolume(it.devicePath(), SIZE_BYTES, 1));
+  }
+
+  @Override
+  public FailureLatch latch(VolumeId volume) {
+    return attachment.latch();
   }
 
   @Override

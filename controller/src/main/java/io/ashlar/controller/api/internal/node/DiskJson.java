@@ -3,6 +3,7 @@ package io.ashlar.controller.api.internal.node;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.control.v1.Disk;
 import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.controller.internal.health.Quarantines;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
 import io.ashlar.model.internal.IndexReserve;
@@ -25,14 +26,12 @@ record DiskJson(
     String health,
     Integer wearPercent,
     List<String> notes) {
-  static DiskJson of(NodeId node, Disk disk) {
+  static DiskJson of(NodeId node, Disk disk, Quarantines quarantines) {
     return new DiskJson(
         node.value(),
         disk.getDiskId(),
         disk.getPath(),
-        disk.getStalled()
-            ? "stalled"
-            : disk.getState().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+        quarantines.explains(node, disk) ? "quarantined" : state(disk),
         disk.getTotalBytes(),
         disk.getFreeBytes(),
         IndexReserve.bytes(disk.getTotalBytes(), disk.getFreeBytes()),
@@ -44,6 +43,12 @@ record DiskJson(
         disk.getNotesList().isEmpty() ? null : disk.getNotesList());
   }
 
+  private static String state(Disk disk) {
+    return disk.getStalled()
+        ? "stalled"
+        : disk.getState().name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
   private static String health(Disk disk) {
     if (!disk.hasSmart()) {
       return "unknown";
@@ -51,7 +56,7 @@ record DiskJson(
     return disk.getSmart().getWarning().isEmpty() ? "healthy" : "failing";
   }
 
-  static List<DiskJson> allOf(NodeId node, NodeStatsReply stats) {
-    return stats.getDisksList().stream().map(disk -> of(node, disk)).toList();
+  static List<DiskJson> allOf(NodeId node, NodeStatsReply stats, Quarantines quarantines) {
+    return stats.getDisksList().stream().map(disk -> of(node, disk, quarantines)).toList();
   }
 }

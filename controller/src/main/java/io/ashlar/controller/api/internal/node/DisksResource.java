@@ -9,6 +9,7 @@ import io.ashlar.controller.api.internal.ApiServices;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.internal.health.Quarantines;
 import io.ashlar.controller.internal.node.NodeOperations;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.nodes.RemoteDisks;
@@ -63,7 +64,7 @@ public record DisksResource(ApiServices context) implements Resource {
             .orElseGet(() -> context.cluster().nodes().all().stream().map(NodeStatus::id).toList());
     Map<NodeId, NodeStatsReply> stats = context.stats().of(nodes);
     List<DiskJson> disks = new ArrayList<>();
-    stats.forEach((node, sample) -> disks.addAll(DiskJson.allOf(node, sample)));
+    stats.forEach((node, sample) -> disks.addAll(DiskJson.allOf(node, sample, quarantines())));
     List<String> missing =
         nodes.stream().filter(node -> !stats.containsKey(node)).map(NodeId::value).toList();
     Json.respond(exchange, 200, Json.TYPE, new Page(disks, missing));
@@ -114,9 +115,13 @@ public record DisksResource(ApiServices context) implements Resource {
     exchange.status(204);
   }
 
+  private Quarantines quarantines() {
+    return context.cluster().nodes().observations().quarantines();
+  }
+
   private void respond(Context exchange, NodeId node, Disk disk) {
     context.stats().invalidate(node);
-    Json.respond(exchange, 200, Json.TYPE, DiskJson.of(node, disk));
+    Json.respond(exchange, 200, Json.TYPE, DiskJson.of(node, disk, quarantines()));
   }
 
   private RemoteDisks disks(Context exchange) {

@@ -2,6 +2,7 @@ package io.ashlar.controller.api.internal.node;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.controller.internal.health.Quarantines;
 import io.ashlar.controller.placement.Candidate;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
@@ -39,7 +40,11 @@ record NodeJson(
    * @param attached volumes there
    */
   static NodeJson of(
-      Candidate node, long attached, Optional<NodeStatsReply> stats, LinkGraph links) {
+      Candidate node,
+      long attached,
+      Optional<NodeStatsReply> stats,
+      LinkGraph links,
+      Quarantines quarantines) {
     NodeRecord record = node.node().record();
     return new NodeJson(
         record.id().value(),
@@ -56,7 +61,7 @@ record NodeJson(
         record.topology(),
         record.agentAddress(),
         record.replicationAddress(),
-        stats.map(it -> DiskJson.allOf(record.id(), it)).orElse(null),
+        stats.map(it -> DiskJson.allOf(record.id(), it, quarantines)).orElse(null),
         stats.map(NodeStatsReply::getFrontEnd).orElse(null),
         stats.map(NodeStatsReply::getFrontEndWarning).filter(it -> !it.isEmpty()).orElse(null),
         LinkJson.allOf(record.id(), links),

@@ -164,7 +164,8 @@ public final class NodesResource implements Resource {
                     node,
                     volumes.stream().filter(each -> each.usedBy(node.id())).count(),
                     Optional.ofNullable(samples.get(node.id())),
-                    cluster.nodes().connectivity().links()))
+                    cluster.nodes().connectivity().links(),
+                    cluster.nodes().observations().quarantines()))
         .toList();
   }
 }

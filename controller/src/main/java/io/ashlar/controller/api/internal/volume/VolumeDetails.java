@@ -63,7 +63,7 @@ final class VolumeDetails {
     Observations observations = context.cluster().nodes().observations();
     Presence presence = observations.presence(member);
     long corrupt = observations.corruption(member, volume.id()).count();
-    return presence.isDefect() || presence == Presence.QUARANTINED
+    return !presence.mayServe()
         ? Optional.of(presence.text())
         : Optional.of("corrupt blocks: " + corrupt).filter(_ -> corrupt > 0);
   }

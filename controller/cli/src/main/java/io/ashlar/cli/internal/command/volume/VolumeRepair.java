@@ -86,7 +86,10 @@ final class VolumeRepair extends Verb {
                   name,
                   dryRun ? "checked" : "repaired",
                   repair.failure().orElse("the result is unknown")),
-          "The command can be repeated safely.");
+          repair.snapshot().isPresent()
+              ? "The tool may have stopped halfway. Remove the cause, and repeat the command before"
+                  + " the volume is mounted. Keep the snapshot until the files are checked."
+              : "Nothing was changed.");
     }
   }
 
