@@ -10,6 +10,8 @@ import io.ashlar.sanity.backup.SnapshotClient;
 import io.ashlar.sanity.cluster.Beside;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.Leftovers;
+import io.ashlar.sanity.internal.fixture.StandingConditions;
+import io.ashlar.sanity.internal.fixture.StandingConditions.Condition;
 import io.ashlar.sanity.internal.soak.FaultTimeline;
 import io.ashlar.sanity.internal.soak.FaultTimeline.Effect;
 import io.ashlar.sanity.internal.soak.LogAudit;
@@ -67,6 +69,7 @@ final class SoakTest {
   private final List<UserLoop> loops = new ArrayList<>();
   private final Map<String, ResourceUse> baseline = new HashMap<>();
   private Site site;
+  private StandingConditions standing;
   private RetryingApi api;
   private Problems problems;
 
@@ -81,6 +84,7 @@ final class SoakTest {
       Thread.ofPlatform().daemon().name("load").start(this::sampleLoad);
       if (problems.check("set-up", () -> start(target, metadata))) {
         problems.check("fault rounds", this::injectFaults);
+        problems.check("the end of the standing conditions", standing::remove);
         readAndDeleteEverything();
       }
     }
@@ -107,6 +111,11 @@ final class SoakTest {
     api.await("/cluster", it -> it.path("featureLevel").asInt() >= 5);
     api.send("PUT", "/backup-targets/model", Map.of("url", "file://" + target));
     api.awaitState("/backup-targets/model", "available");
+    // The faults restart daemons already.
+    Set<Condition> among = EnumSet.complementOf(EnumSet.of(Condition.RESTARTS));
+    standing =
+        new StandingConditions(site, NODES.size(), StandingConditions.draw(random.split(), among));
+    site.onClose(standing::close);
     for (String machine : MACHINES) {
       baseline.put(machine, ResourceUse.of(site, machine));
     }

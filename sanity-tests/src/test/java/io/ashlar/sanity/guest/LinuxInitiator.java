@@ -5,7 +5,7 @@ import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.internal.fixture.TestCluster;
 import java.util.Map;
 
 /** open-iscsi in a guest uses an export of one of that guest's volumes. */
@@ -13,7 +13,7 @@ final class LinuxInitiator {
   private LinuxInitiator() {}
 
   /** On a front-end without WRITE ZEROES, where tgt alone cannot discard. */
-  static void mountsDiscardsAndFollowsAnExpansion(DevCluster cluster, Guest guest, String node)
+  static void mountsDiscardsAndFollowsAnExpansion(TestCluster cluster, Guest guest, String node)
       throws Exception {
     try (GuestVolume volume =
         new GuestVolume(cluster, guest, node, CsiVolume.BLOCK, 64 << 20, Map.of())) {

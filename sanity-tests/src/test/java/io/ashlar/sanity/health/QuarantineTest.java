@@ -10,6 +10,7 @@ import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.internal.fixture.StandingConditions;
 import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,9 @@ final class QuarantineTest {
 
   @BeforeAll
   static void start(@TempDir Path tree) throws Exception {
-    cluster = new FaultyCluster(2, "--tree", InjectedBugs.treeIn(tree, TOP).toString());
+    cluster =
+        new FaultyCluster(
+            2, "--tls", "--disks", "2", "--tree", InjectedBugs.treeIn(tree, TOP).toString());
     cluster.awaitFeatureLevel();
     healthy = cluster.volume("healthy", NODE, 1);
     victim = cluster.volume("victim", NODE, 0);
@@ -97,8 +100,12 @@ final class QuarantineTest {
   @Test
   @Order(3)
   void theOnlyReplicaWaitsInQuarantineAndKeepsItsData() throws Exception {
+    CsiVolume clone = StandingConditions.linkedClone(cluster, victim, "clone", 16 << 20, 0);
+    clone.attach(NODE);
+    clone.mount(NODE);
     Path bug = inject(NODE, "replica-" + victim.id());
     awaitQuarantine("its replica of volume victim");
+    cluster.awaitField("/volumes/clone", "state", "Quarantined");
     assertThat(crashes(NODE).getLast()).contains("part=replica volume=" + victim.id());
 
     int before = crashes(NODE).size();
@@ -110,21 +117,30 @@ final class QuarantineTest {
     Files.delete(bug);
     restart();
     access(victim, NODE, "check", 99);
+    access(clone, NODE, "check", 99);
   }
 
   @Test
   @Order(4)
-  void aNodeRunsWithoutItsOnlyDisk() throws Exception {
+  void aQuarantinedDiskHasOneFindingAndARetryOnlyContinues() throws Exception {
     String disk =
         logLines(NODE, "event=disk_opened").getFirst().replaceAll(".* disk=(\\w+) .*", "$1");
     cluster.awaitReplicas("healthy", NODE, "node2");
     Path bug = inject(NODE, "disk-" + disk);
     awaitQuarantine("its disk default/" + disk);
+    assertThat(cluster.ashlar("status || true"))
+        .doesNotContain("disk remove", "disk add", "DiskMissing", "PoolFailed");
+    assertThat(cluster.ashlar("disk list --node %s", NODE)).containsPattern(disk + ".*quarantined");
+    assertThat(cluster.ashlar("disk remove --node %s %s 2>&1 || echo exit=$?", NODE, disk))
+        .contains("is quarantined", "exit=1");
 
     Files.delete(bug);
     restart();
     access(victim, NODE, "check", 99);
     cluster.awaitReplicas("healthy", NODE, "node2");
+    assertThat(cluster.get("/events").toString())
+        .contains("VolumeQuarantined")
+        .doesNotContain("VolumeDataLost");
     cluster.awaitOk();
   }
 
