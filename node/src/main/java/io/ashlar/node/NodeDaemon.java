@@ -87,6 +87,9 @@ final class NodeDaemon implements AutoCloseable {
         new DisksService(
             engine.pools, telemetry.progress::describe, new NewDiskNotes(telemetry.hostSpace));
     this.mounts = new MountServices(node, cluster.controller, engine, devices.attachments);
+    if (config.kubelet().isEmpty()) {
+      mounts.local.growFileSystemsWithTheirDevices();
+    }
     mounts.local.reportStorageHealth(
         () -> telemetry.progress.storageHealth(cluster.network.report()));
     this.moves = new DiskMoves(node, engine.pools, telemetry.disks);

@@ -96,6 +96,15 @@ final class ConventionsTest {
   }
 
   @Test
+  void deletingAllNamesTheWayThatWorks() throws IOException {
+    Result result = run("snapshot delete --all");
+    assertThat(result.exitCode()).isEqualTo(2);
+    assertThat(result.error())
+        .contains("ashlar snapshot list -o name | xargs -n1 ashlar snapshot delete");
+    assertThat(result.requests()).isEmpty();
+  }
+
+  @Test
   void everyKindCanBeJoinedToAName() {
     assertThat(leaves(ROOT).filter(it -> it.name().matches("get|delete")))
         .allSatisfy(

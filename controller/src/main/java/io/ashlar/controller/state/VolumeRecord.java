@@ -375,6 +375,15 @@ public record VolumeRecord(
     return operations.deleting().isPresent() || snapshots.sourceDeleted() || trash.isPresent();
   }
 
+  /** What it holds, which for a copy can differ from its class. Empty for a raw block volume. */
+  @Internal
+  public String fileSystemType() {
+    VolumeUse use = spec.uses().getFirst();
+    return use.block() || format != FormatState.FORMATTED || fsType.isEmpty()
+        ? use.fsType()
+        : fsType;
+  }
+
   /** Deleted, but it can be restored. */
   public boolean trashed() {
     return trash.isPresent() && exists();

@@ -62,6 +62,7 @@ final class MountFailures {
   private final SequencedMap<VolumeId, Failure> mounts = new LinkedHashMap<>();
   private final SequencedMap<VolumeId, Failure> corrupt = new LinkedHashMap<>();
   private final SequencedMap<VolumeId, Failure> expansions = new LinkedHashMap<>();
+  private final SequencedMap<VolumeId, Failure> unmounts = new LinkedHashMap<>();
   private final Map<VolumeId, Secrets> secrets = new HashMap<>();
 
   /**
@@ -95,8 +96,7 @@ final class MountFailures {
       boolean repeated = last != null && now - last.millis < RETRY_WINDOW.toMillis();
       reportedFrom = repeated ? last.reportedFromMillis : now + RETRY_WINDOW.toMillis();
     }
-    Failure failure =
-        new Failure(kindOf(cause), String.valueOf(cause.getMessage()), now, reportedFrom);
+    Failure failure = new Failure(kindOf(cause), StatusMapper.describe(cause), now, reportedFrom);
     put(mounts, volume, failure);
     if (failure.kind == Kind.FILE_SYSTEM_CORRUPT) {
       put(corrupt, volume, failure);
@@ -142,6 +142,41 @@ final class MountFailures {
   synchronized void unstaged(VolumeId volume) {
     mounts.remove(volume);
     expansions.remove(volume);
+  }
+
+  /**
+   * Runs an unpublish or an unstage, and keeps its outcome. A stalled volume has its own finding.
+   */
+  void unmounting(String volumeId, Attempt attempt) throws IOException {
+    Optional<VolumeId> volume = Requests.volumeId(volumeId);
+    try {
+      attempt.run();
+    } catch (IOException failed) {
+      volume.ifPresent(it -> unmountFailed(it, failed));
+      throw failed;
+    }
+    volume.ifPresent(this::unmounted);
+  }
+
+  /**
+   * A process that holds a mount for a moment is no news, so only a retry's failure is reported.
+   */
+  private synchronized void unmountFailed(VolumeId volume, IOException cause) {
+    long now = clock.getAsLong();
+    Failure last = unmounts.get(volume);
+    boolean repeated = last != null && now - last.millis < RETRY_WINDOW.toMillis();
+    put(
+        unmounts,
+        volume,
+        new Failure(
+            Kind.UNMOUNT_FAILED,
+            StatusMapper.describe(cause),
+            now,
+            repeated ? now : Long.MAX_VALUE));
+  }
+
+  private synchronized void unmounted(VolumeId volume) {
+    unmounts.remove(volume);
   }
 
   /** Runs a NodeExpandVolume, and keeps a failure unless the request was at fault. */
@@ -213,17 +248,27 @@ final class MountFailures {
             all.add(problem(volume, failure));
           }
         });
+    unmounts.forEach(
+        (volume, failure) -> {
+          if (now - failure.millis <= RETRY_WINDOW.toMillis()
+              && failure.millis >= failure.reportedFromMillis) {
+            all.add(problem(volume, failure));
+          }
+        });
     expansions.forEach((volume, failure) -> all.add(problem(volume, failure)));
     return all.subList(0, Math.min(all.size(), REPORTS_MAX));
   }
 
   private static VolumeProblem problem(VolumeId volume, Failure failure) {
+    // The remedy for a failed unmount needs the path.
+    String detail =
+        failure.kind == Kind.UNMOUNT_FAILED
+            ? failure.message
+            : LONG_PATH.matcher(failure.message).replaceAll("...");
     return VolumeProblem.newBuilder()
         .setVolumeId(volume.value())
         .setKind(failure.kind)
-        .setDetail(
-            Ascii.truncate(
-                LONG_PATH.matcher(failure.message).replaceAll("..."), DETAIL_CHARS_MAX, "..."))
+        .setDetail(Ascii.truncate(detail, DETAIL_CHARS_MAX, "..."))
         .setFailedMillis(failure.millis)
         .build();
   }

@@ -79,6 +79,8 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   private final RepairService repairs;
   private final ServerMounts serverMounts;
   private final FileSystemCheck fileSystemCheck;
+  private final FileSystemGrowth growth;
+  private final Thread grower;
   private volatile Optional<Supplier<NodeGetStorageHealthResponse>> storageHealth =
       Optional.empty();
 
@@ -113,7 +115,25 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     this.fileSystemStats = new FileSystemStatsService(attacher, mounts);
     this.serverMounts = new ExportStaging(attacher, staging, measuring, monitor, tasks, failures);
     this.repairs = new RepairService(staging, tasks, failures);
+    this.growth = new FileSystemGrowth(attacher, mounts, this::queueExpansion);
+    this.grower = Thread.ofPlatform().name("file-system-growth").daemon().unstarted(growth);
     monitor.start();
+  }
+
+  /** For a node without a kubelet, which would call NodeExpandVolume. */
+  @Internal
+  public void growFileSystemsWithTheirDevices() {
+    grower.start();
+  }
+
+  private void queueExpansion(NodeExpandVolumeRequest request) {
+    var _ =
+        tasks.enqueue(
+            request.getVolumeId(),
+            request,
+            () ->
+                failures.expanding(
+                    Requests.existing(request.getVolumeId()), () -> measuring.expand(request)));
   }
 
   /** Enables NodeGetStorageHealth. The source must not block. */
@@ -199,6 +219,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         observer,
         () -> {
           mounting(request.getVolumeId(), request.getSecretsMap(), () -> staging.stage(request));
+          growth.staged(Requests.existing(request.getVolumeId()));
           return NodeStageVolumeResponse.getDefaultInstance();
         });
   }
@@ -214,7 +235,8 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         NodeUnstageVolumeResponse.class,
         observer,
         () -> {
-          staging.unstage(request);
+          failures.unmounting(request.getVolumeId(), () -> staging.unstage(request));
+          Requests.volumeId(request.getVolumeId()).ifPresent(growth::unstaged);
           Requests.volumeId(request.getVolumeId()).ifPresent(monitor::changed);
           return NodeUnstageVolumeResponse.getDefaultInstance();
         });
@@ -249,7 +271,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         NodeUnpublishVolumeResponse.class,
         observer,
         () -> {
-          publishing.unpublish(request);
+          failures.unmounting(request.getVolumeId(), () -> publishing.unpublish(request));
           Requests.volumeId(request.getVolumeId()).ifPresent(monitor::changed);
           return NodeUnpublishVolumeResponse.getDefaultInstance();
         });
@@ -349,6 +371,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   public void close() {
     sweeper.interrupt();
     trimmer.interrupt();
+    grower.interrupt();
     monitor.close();
     tasks.close();
     ToolDrain.await(tasks);

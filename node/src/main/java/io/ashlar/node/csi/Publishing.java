@@ -18,6 +18,7 @@ import io.ashlar.sys.DeviceNodes;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
@@ -69,10 +70,9 @@ final class Publishing {
     VolumeUse wanted = Requests.use(request.getVolumeCapability(), defaultKind);
     Optional<VolumeView> view = viewUnlessSelfSufficient(volume, wanted, request);
     VolumeUse use =
-        wanted.on(
-            view.isPresent()
-                ? view.get().getReadOnly()
-                : DeviceUsers.isReadOnly(mounts.number(volume).orElseThrow()));
+        view.isPresent()
+            ? wanted.of(view.get())
+            : wanted.on(DeviceUsers.isReadOnly(mounts.number(volume).orElseThrow()));
     Path target = Path.of(request.getTargetPath());
     Path source = workingSource(volume, view, use, request);
     boolean readOnly = request.getReadonly() || use.readerOnly();
@@ -330,7 +330,14 @@ final class Publishing {
     boolean ours =
         state == PathState.DIRECTORY || (state == PathState.FILE && Files.size(target) == 0);
     if (ours && !MountTable.read().isMounted(target)) {
-      Files.delete(target);
+      try {
+        Files.delete(target);
+      } catch (DirectoryNotEmptyException stray) {
+        throw new IOException(
+            "cannot remove %s: the volume is unmounted, but the directory is not empty. Its files are on the node's own disk: move or delete them"
+                .formatted(target),
+            stray);
+      }
     }
   }
 }

@@ -451,6 +451,7 @@ final class Staging {
       attacher.requireAnswer(volume);
     }
     if (inspector.fault(volume, entry).isEmpty()) {
+      mounter.thaw(path);
       PendingDiscards.drain(entry);
       mounter.unmount(path);
     } else {

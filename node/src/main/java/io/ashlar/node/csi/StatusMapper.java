@@ -7,6 +7,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,12 +30,23 @@ public final class StatusMapper implements StatusOf {
       case CommandException command when command.busy() ->
           Status.ABORTED.withDescription(command.getMessage());
       case UncheckedIOException wrapped -> failure(wrapped.getCause());
-      case IOException failed -> Status.INTERNAL.withDescription(failed.getMessage());
+      case IOException failed -> Status.INTERNAL.withDescription(describe(failed));
       default -> {
         log.error("call failed", cause);
         yield Status.INTERNAL.withDescription(cause.toString());
       }
     };
+  }
+
+  /** The message of a FileSystemException without a reason is only a path. */
+  static String describe(Exception failed) {
+    if (failed instanceof FileSystemException bare && bare.getReason() == null) {
+      String type = bare.getClass().getSimpleName().replace("Exception", "");
+      return bare.getMessage()
+          + ": "
+          + type.replaceAll("(?<=.)(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+    }
+    return String.valueOf(failed.getMessage());
   }
 
   /** As the CSI specification wants it of secrets. */

@@ -1,10 +1,12 @@
 package io.ashlar.node.csi;
 
+import io.ashlar.control.v1.FormatState;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.csi.v1.VolumeCapability.AccessMode;
 import io.ashlar.node.mount.FileSystemKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A capability in our words.
@@ -23,7 +25,17 @@ record VolumeUse(
   }
 
   VolumeUse of(VolumeView view) {
-    return on(view.getReadOnly());
+    VolumeUse use = on(view.getReadOnly());
+    Optional<FileSystemKind> recorded = FileSystemKind.named(view.getFsType());
+    // A class describes only new volumes. A copy has its source's file system.
+    return block
+            || view.getFormat() != FormatState.FORMATTED
+            || view.getFsType().isEmpty()
+            || recorded.isEmpty()
+            || recorded.get() == kind
+        ? use
+        : new VolumeUse(
+            false, recorded.get(), MountFlags.forAnyFileSystem(flags), mode, use.readOnlyDevice);
   }
 
   VolumeUse on(boolean deviceIsReadOnly) {
@@ -54,7 +66,7 @@ record VolumeUse(
 
   /** For mount(8): the access mode decides over flags that contradict it. */
   List<String> mountOptions() {
-    List<String> options = new ArrayList<>(flags);
+    List<String> options = new ArrayList<>(MountFlags.withoutNfs(flags));
     // The kubelet appends the pod's context to the volume's own, and the kernel refuses two.
     if (flags.stream().filter(flag -> ("," + flag).matches(".*,(def)?context=.*")).count() > 1
         && options.getLast().startsWith("context=")) {

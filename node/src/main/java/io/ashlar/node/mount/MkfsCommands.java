@@ -13,7 +13,7 @@ final class MkfsCommands {
   /** "none" clears the defaults of mke2fs.conf. */
   private static final String EXT4_FEATURES =
       "none,has_journal,ext_attr,resize_inode,dir_index,filetype,extent,64bit,flex_bg,"
-          + "sparse_super,large_file,huge_file,dir_nlink,extra_isize,metadata_csum";
+          + "sparse_super,large_file,huge_file,dir_nlink,extra_isize,metadata_csum,large_dir";
 
   private static final long EXT4_GROUP_BYTES = 128 << 20;
   private static final int FLEX_GROUPS_DEFAULT = 16;
@@ -34,7 +34,10 @@ final class MkfsCommands {
           new XfsFeature("-i", "nrext64", 0),
           new XfsFeature("-i", "exchange", 0),
           new XfsFeature("-n", "ftype", 1),
-          new XfsFeature("-n", "parent", 0));
+          new XfsFeature("-n", "parent", 0),
+          // Otherwise the log and the allocation groups follow the number of the node's CPUs.
+          new XfsFeature("-d", "concurrency", 0),
+          new XfsFeature("-l", "concurrency", 0));
 
   private MkfsCommands() {}
 

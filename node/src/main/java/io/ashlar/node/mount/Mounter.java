@@ -117,7 +117,7 @@ public final class Mounter {
   public void unmount(Path target) throws IOException {
     for (int i = 0; i < STACK_MAX && MountTable.read().isMounted(target); i++) {
       List<String> command = List.of("umount", "--", MountTable.normal(target));
-      ChildProcess.Result result = ChildProcess.retryWhileBusy(limit, PROBE_PATIENCE, command);
+      ChildProcess.Result result = unmountUnlessBusy(target, command);
       if (!result.isOk() && !result.said().contains(ALREADY_GONE)) {
         throw ChildProcess.failure(command, result);
       }
@@ -125,6 +125,28 @@ public final class Mounter {
     if (MountTable.read().isMounted(target)) {
       throw new IOException(target + " is still mounted after " + STACK_MAX + " unmounts");
     }
+  }
+
+  private ChildProcess.Result unmountUnlessBusy(Path target, List<String> command)
+      throws IOException {
+    try {
+      return ChildProcess.retryWhileBusy(limit, PROBE_PATIENCE, command);
+    } catch (CommandException failed) {
+      if (!failed.busy()) {
+        throw failed;
+      }
+      throw new CommandException(
+          "the mount is busy, because a process on the node uses it: find it with 'fuser -vm %s', and end it"
+              .formatted(target),
+          failed.exitCode(),
+          true);
+    }
+  }
+
+  /** A frozen file system outlives its last unmount, and keeps its device. Most are not frozen. */
+  @Internal
+  public void thaw(Path target) throws IOException {
+    var _ = ChildProcess.run(limit, List.of("fsfreeze", "--unfreeze", MountTable.normal(target)));
   }
 
   /**

@@ -30,12 +30,14 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.mount.CommandException;
+import io.ashlar.node.mount.DeviceUsers;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
 import io.ashlar.node.mount.Usage;
 import io.ashlar.sys.DeviceNodes;
+import io.ashlar.testing.Eventually;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -63,6 +65,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.MockMakers;
 
@@ -557,10 +560,94 @@ final class NodeServiceKernelTest {
     node.nodeStageVolume(stage(capability));
     assertThat(attacher.records.get(ID).getFormat()).isEqualTo(FormatState.FORMATTED);
     unstage();
+    attacher.recordFormat(new VolumeId(ID), "xfs", FormatState.FORMATTED, 1);
     refused(
         Status.Code.FAILED_PRECONDITION,
         "holds ext4, not xfs",
         () -> node.nodeStageVolume(stage(mount("xfs", Mode.SINGLE_NODE_WRITER))));
+  }
+
+  private static VolumeCapability withFlags(String fsType, String... flags) {
+    VolumeCapability.Builder capability = mount(fsType, Mode.SINGLE_NODE_WRITER).toBuilder();
+    capability.getMountBuilder().addAllMountFlags(List.of(flags));
+    return capability.build();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ext4, xfs, inode64", "xfs, ext4, data=ordered"})
+  void aCopyMountsAsWhatItIs(String content, String ofClass, String classOption)
+      throws IOException {
+    attacher.create(ID, 320 * MIB);
+    node.nodeStageVolume(stage(withFlags(content)));
+    unstage();
+    VolumeCapability wanted = withFlags(ofClass, "noatime," + classOption);
+    for (int call = 0; call < 2; call++) {
+      node.nodeStageVolume(stage(wanted));
+      node.nodePublishVolume(publish(wanted, target()));
+    }
+    assertThat(MountTable.read().at(target()).orElseThrow().fsType()).isEqualTo(content);
+    assertThat(optionsAt(staging())).contains("noatime");
+    unpublish(target());
+    unstage();
+  }
+
+  private static String optionsAt(Path mount) throws IOException {
+    return ChildProcess.require(LIMIT, List.of("findmnt", "-no", "OPTIONS", mount.toString()))
+        .output();
+  }
+
+  @Test
+  void theOptionsOfSharedClaimsDoNotStopOthers() throws IOException {
+    node.nodeStageVolume(
+        stage(withFlags("ext4", "nconnect=4,actimeo=3,noatime", "nfsvers=4.2", "hard")));
+    assertThat(optionsAt(staging())).contains("noatime");
+    unstage();
+  }
+
+  @Test
+  void aMountThatCannotBeRemovedSaysWhy() throws Exception {
+    VolumeCapability ext4 = withFlags("ext4");
+    node.nodeStageVolume(stage(ext4));
+    Files.createFile(Files.createDirectory(target()).resolve("stray"));
+    node.nodePublishVolume(publish(ext4, target()));
+    Process agent = new ProcessBuilder("sleep", "60").directory(target().toFile()).start();
+    try {
+      refused(Status.Code.ABORTED, "fuser -vm " + target(), () -> unpublish(target()));
+    } finally {
+      agent.destroyForcibly().waitFor();
+    }
+    refused(Status.Code.INTERNAL, "the directory is not empty", () -> unpublish(target()));
+    assertThat(service.failures.problems())
+        .singleElement()
+        .asString()
+        .contains("UNMOUNT_FAILED", target().toString());
+    Files.delete(target().resolve("stray"));
+    unpublish(target());
+    assertThat(service.failures.problems()).isEmpty();
+    unstage();
+  }
+
+  @Test
+  void aFrozenFileSystemLeavesNoDevice() throws IOException {
+    node.nodeStageVolume(stage(withFlags("ext4")));
+    String number = MountTable.read().at(staging()).orElseThrow().device();
+    ChildProcess.require(LIMIT, List.of("fsfreeze", "--freeze", staging().toString()));
+    unstage();
+    assertThat(DeviceUsers.fileSystem(number)).isEmpty();
+  }
+
+  @Test
+  void withoutAKubeletAFileSystemGrowsWithItsDevice() throws Exception {
+    attacher.create(ID, 320 * MIB);
+    service.growFileSystemsWithTheirDevices();
+    node.nodeStageVolume(stage(withFlags("xfs")));
+    attacher.expand(ID, 640 * MIB);
+    var _ = attacher.resize(new VolumeId(ID));
+    Eventually.await(
+        () ->
+            node.nodeGetVolumeStats(stats(ID, staging().toString())).getUsage(0).getTotal()
+                > 500 * MIB);
+    unstage();
   }
 
   private Staging staging(Mounter mounter, FileSystems tools) {

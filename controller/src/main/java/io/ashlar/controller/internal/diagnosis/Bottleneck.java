@@ -34,7 +34,12 @@ final class Bottleneck {
 
   static Diagnosis of(Measurement seen) {
     if (seen.requests() == 0) {
-      return new Diagnosis("idle", "The volume had no I/O: repeat this while it is slow.", seen);
+      return new Diagnosis(
+          "idle",
+          "The volume had no I/O: repeat this while it is slow. If its application waits, a backup"
+              + " hook may have left the file system frozen: run 'fsfreeze -u' on the mount."
+              + " Ashlar's snapshots need no freeze.",
+          seen);
     }
     if (2 * seen.limitNanos() > seen.latencyNanos()) {
       return found(

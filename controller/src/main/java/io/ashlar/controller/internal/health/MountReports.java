@@ -26,7 +26,8 @@ public final class MountReports {
           Kind.WRONG_CONTENT,
           Kind.MOUNT_REFUSED,
           Kind.MOUNT_FAILED,
-          Kind.EXPANSION_FAILED);
+          Kind.EXPANSION_FAILED,
+          Kind.UNMOUNT_FAILED);
 
   /** A node's error for a volume. */
   public record Report(NodeId node, Kind kind, String detail, long failedMillis) {}

@@ -476,6 +476,10 @@ public enum FindingCode {
       "A volume is held in the trash, and is never purged automatically.",
       "Restore or purge it.",
       "restore.md#use-the-trash"),
+  UNMOUNT_FAILED(
+      "A node cannot unmount a volume, so its pod stays Terminating.",
+      "The finding quotes the node's error, which names the path and what to do.",
+      "troubleshooting.md#a-pod-stays-terminating"),
   UNRECORDED_REPLICAS(
       "The disks hold replicas that the metadata store does not know.",
       "Get the volumes back with `ashlar cluster recover`, or discard them.",

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Reports what keeps volumes from mounting or growing, with one finding for each cause. */
+/**
+ * Reports what keeps volumes from mounting, growing or unmounting, with one finding for each cause.
+ */
 record MountFindings(Cluster cluster, Function<VolumeRecord, String> name) {
 
   private record Failed(Finding.Subject volume, MountReports.Report report) {}
@@ -73,6 +75,20 @@ record MountFindings(Cluster cluster, Function<VolumeRecord, String> name) {
           volumes,
           volumes.size());
     }
+    if (kind == Kind.UNMOUNT_FAILED) {
+      return new Finding(
+          Severity.WARNING,
+          FindingCode.UNMOUNT_FAILED,
+          tenant
+              ? subject + " cannot be unmounted."
+              : "%s cannot be unmounted%s: %s.".formatted(subject, where, first.report.detail()),
+          tenant
+              ? "Ask a storage administrator."
+              : "Do that on the node. The kubelet then retries, and the pod ends.",
+          "ashlar volume get " + volume,
+          volumes,
+          volumes.size());
+    }
     boolean expansion = kind == Kind.EXPANSION_FAILED;
     return new Finding(
         Severity.WARNING,
@@ -95,9 +111,8 @@ record MountFindings(Cluster cluster, Function<VolumeRecord, String> name) {
           "Put the volume's wrapping key into its Secret or the node's key file, or restore the"
               + " access to its key service. The next attempt then succeeds.";
       case WRONG_CONTENT ->
-          "Ashlar never formats over data. Use a PersistentVolume whose fsType is that of the"
-              + " content, or save the content with 'ashlar volume export'. An empty volume needs"
-              + " one writable mount.";
+          "Ashlar never formats over data. Use the content through a raw block claim, or save it"
+              + " with 'ashlar volume export'. An empty volume needs one writable mount.";
       case MOUNT_REFUSED ->
           "Correct the PersistentVolume's mountOptions, or load the file system's kernel module;"
               + " the node's kernel log names the cause. Otherwise check the file system with"

@@ -206,7 +206,7 @@ public record VolumeJson(
 
   static String fileSystem(VolumeRecord record) {
     VolumeUse use = record.spec().uses().getFirst();
-    return use.block() ? RAW : use.fsType();
+    return use.block() ? RAW : record.fileSystemType();
   }
 
   private static Copy copy(

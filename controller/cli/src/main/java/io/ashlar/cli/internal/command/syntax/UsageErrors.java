@@ -92,6 +92,18 @@ public final class UsageErrors implements IParameterExceptionHandler {
   }
 
   private static List<String> unknown(CommandLine command, String word) {
+    if (word.equals("--all")
+        && command.getCommandName().equals("delete")
+        && command.getParent().getSubcommands().containsKey("list")) {
+      String noun = command.getParent().getCommandSpec().qualifiedName();
+      return List.of(
+          "'%s delete' has no option --all".formatted(noun),
+          "To delete all that are listed, run: %s list -o name | xargs -n1 %s delete%s"
+              .formatted(
+                  noun,
+                  noun,
+                  command.getCommandSpec().findOption("--yes") == null ? "" : " --yes"));
+    }
     if (word.startsWith("-")) {
       String name = word.replaceFirst("=.*", "");
       return List.of("unknown option '%s'".formatted(name), optionHint(command, name));

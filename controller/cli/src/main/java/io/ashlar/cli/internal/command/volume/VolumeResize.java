@@ -15,8 +15,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Expands a volume, attached or not.",
-      "A mounted file system does not grow. On Kubernetes, edit the claim instead, which expands"
-          + " both."
+      "A mounted file system grows within seconds. On Kubernetes, edit the claim instead."
     })
 final class VolumeResize extends VolumeVerb {
   @Parameters(index = "1", paramLabel = "SIZE", description = "The new total size, such as 20G.")
