@@ -614,7 +614,13 @@ public final class Segments {
     boolean preferData =
         free.size() > SegmentReserve.GC.segments(this) + 1
             && (lastVictimHeldIndex || mayLeaveIndexToDie());
-    int victim = preferData ? selectVictim(lsn, greedy, USED_MAX, USED_MAX_INDEX) : -1;
+    int victim = -1;
+    if (preferData) {
+      victim = selectVictim(lsn, greedy, USED_MAX, USED_MAX_INDEX);
+    } else if (free.size() <= SegmentReserve.GC.segments(this)) {
+      // The moves of a data victim could wait for a segment that only the cleaner can free.
+      victim = selectVictim(lsn, true, 0, USED_MAX_NEARLY_DEAD);
+    }
     return victim >= 0 ? victim : selectVictim(lsn, greedy, usedMax, usedMax);
   }
 
