@@ -105,7 +105,7 @@ final class VaultTransitTest {
     refused(Kind.WRONG, "vault-token", () -> keyring("vault-token", printed).newKey());
     refused(Kind.WRONG, "vault-namespace", () -> keyring("vault-namespace", "a\nb").newKey());
     refused(Kind.WRONG, "vault-key is missing", () -> keyring("vault-key", ""));
-    refused(Kind.WRONG, "no name", () -> keyring("vault-key", "../sys/raw"));
+    refused(Kind.WRONG, "not a valid name", () -> keyring("vault-key", "../sys/raw"));
     for (String address : List.of("vault", "ftp://vault", "http://", "https://a b")) {
       refused(Kind.WRONG, "want https://HOST:PORT", () -> keyring("vault-address", address));
     }
