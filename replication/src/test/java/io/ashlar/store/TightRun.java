@@ -441,6 +441,9 @@ final class TightRun {
   private void rest() {
     for (int i = 0; i < 200 && !isAtRest(); i++) {
       fixture.events.runUntil(fixture.events.now() + SECOND / 2);
+      if (i >= 20 && i % 2 == 0) {
+        fixture.store.tick(); // the daemon's tick ends a deadlock of the cleaner
+      }
     }
     assertThat(outstanding)
         .as("answers that never came; %s free segments, %s", free(), fixture.store.space())

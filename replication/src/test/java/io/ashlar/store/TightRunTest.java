@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TightRunTest {
   /** 55 once hung with segments that nobody could empty, in 135 a snapshot forgot what was lost. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 55, 135, 20_033})
+  @ValueSource(longs = {1, 2, 55, 135, 20_033, 20_255})
   void whatIsPromisedIsKept(long seed) {
     TightRun.run(seed, 6, 400);
   }

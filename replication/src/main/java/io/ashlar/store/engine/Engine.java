@@ -240,6 +240,9 @@ public final class Engine {
     cache.shrink();
     optional.tick();
     defragmenter.tick();
+    if (gc.isDeadlocked(gcStream.lacksSegment())) {
+      gcStream.borrowSegment(SegmentReserve.INDEX_FLUSH); // which still leaves a checkpoint's space
+    }
     long clientBytes = counters.writtenBytes(WriteCause.CLIENT);
     if (discarder.isEnabled() && counters.discardedBytes() > 0) {
       gc.freeEarly(clientBytes - clientBytesAtTick < QUIET_BYTES);

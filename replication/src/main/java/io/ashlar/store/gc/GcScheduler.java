@@ -1,6 +1,7 @@
 package io.ashlar.store.gc;
 
 import io.ashlar.env.Timers;
+import io.ashlar.model.internal.Internal;
 import io.ashlar.store.checkpoint.Checkpointer;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.log.LogSequence;
@@ -43,6 +44,8 @@ public final class GcScheduler {
   /** Empty segments wait this long for a checkpoint that is due anyway. */
   private static final int FREE_EARLY_TICKS = 10;
 
+  private static final int DEADLOCK_TICKS = 2;
+
   private final Timers timers;
   private final Segments segments;
   private final LogSequence sequence;
@@ -53,6 +56,7 @@ public final class GcScheduler {
   private long segmentAtCheckpoint;
   private long entriesAtCheckpoint;
   private int ticksSinceCheckpoint;
+  private int stalledTicks;
   private long liveAtSearch = -1;
   private boolean longReplay;
   private boolean needed;
@@ -135,6 +139,17 @@ public final class GcScheduler {
         checkpoint();
       }
     }
+  }
+
+  /**
+   * Whether the cleaner's moves wait for a segment that only they can free. That follows a crash,
+   * which closes the segment that the cleaner had opened. Call every second.
+   */
+  @Internal
+  public boolean isDeadlocked(boolean movesWait) {
+    boolean stalled = movesWait && checkpointer.idle() && segments.empty().isEmpty();
+    stalledTicks = stalled ? stalledTicks + 1 : 0;
+    return stalledTicks >= DEADLOCK_TICKS;
   }
 
   /** Dead data was released. */

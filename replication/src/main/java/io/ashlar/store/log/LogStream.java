@@ -182,6 +182,20 @@ public final class LogStream {
     }
   }
 
+  /** Whether queued appends wait for a free segment. */
+  @Internal
+  public boolean lacksSegment() {
+    return inFlight.isEmpty() && !queue.isEmpty() && mayBegin() && writer.segment() < 0;
+  }
+
+  /** Opens the segment that the appends wait for, if this smaller reserve allows it. */
+  @Internal
+  public void borrowSegment(SegmentReserve smaller) {
+    if (lacksSegment() && writer.ensureSpace(1, 1, smaller)) {
+      pump();
+    }
+  }
+
   private boolean mayBegin() {
     if (paused || stopped || gathering.isGathering() || (queue.isEmpty() && witnesses.isEmpty())) {
       return false;
