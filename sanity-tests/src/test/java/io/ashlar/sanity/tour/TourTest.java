@@ -336,8 +336,13 @@ final class TourTest {
         "ashlar volume create site --size 64M --shared; ashlar volume attach site node1; ashlar"
             + " volume attach site node2");
     String id = tour.field("/volumes/site", "id");
-    LibNfs.of(tour.execCommand("node1", List.of(program)), id).writeEventually("page", 0, 20);
-    LibNfs.of(tour.execCommand("node2", List.of(program)), id).verify("page", 20);
+    LibNfs first = LibNfs.of(tour.execCommand("node1", List.of(program)), id);
+    LibNfs second = LibNfs.of(tour.execCommand("node2", List.of(program)), id);
+    // Each node's gateway learns of the export on its own, so each client waits for its mount.
+    first.writeEventually("page", 0, 20);
+    second.writeEventually("reply", 0, 20);
+    second.verify("page", 20);
+    first.verify("reply", 20);
     sh(
         "ashlar volume detach site --node node2 --force; ashlar volume detach site --node node1"
             + " --force");
