@@ -94,6 +94,8 @@ record LiveFacts(FixtureCluster cluster, Release release) {
   Set<String> metrics() throws Exception {
     var _ = cluster.open(cluster.volume("attached"));
     Waits.await(() -> cluster.metrics("controller").contains("volume=\""));
+    // A node registers these gauges when it next observes the coordinator, up to a second later.
+    Waits.await(() -> cluster.metrics(NODE).contains("ashlar_volume_resync_left_seconds{"));
     if (release.hasLevel2()) {
       awaitBackupMetrics();
     }
