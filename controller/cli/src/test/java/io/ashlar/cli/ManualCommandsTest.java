@@ -69,6 +69,27 @@ final class ManualCommandsTest {
     assertThat(examples).isGreaterThan(150);
   }
 
+  /** A Kubernetes user has only the plugin on the path. */
+  @Test
+  void onlyExamplesForMachinesWithoutKubernetesOmitKubectl() throws IOException {
+    Pattern exempt = Pattern.compile("(?i)without (Kubernetes|a cluster)|not on Kubernetes");
+    List<String> bare = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(DOCS)) {
+      for (Path page : files.filter(it -> it.toString().endsWith(".md")).toList()) {
+        if (page.endsWith("standalone.md") || page.startsWith(DOCS.resolve("internals"))) {
+          continue;
+        }
+        for (String section : Files.readString(page).split("(?m)^(?=## )", -1)) {
+          if (!exempt.matcher(section).find()) {
+            examples(section.replaceAll("kubectl ashlar |-- ashlar ", ""))
+                .forEach(it -> bare.add(DOCS.relativize(page) + ": ashlar " + it));
+          }
+        }
+      }
+    }
+    assertThat(bare).isEmpty();
+  }
+
   @Test
   void wrongCommandsAreFound() {
     assertThat(

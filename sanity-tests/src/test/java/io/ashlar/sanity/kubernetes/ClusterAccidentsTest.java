@@ -86,7 +86,7 @@ final class ClusterAccidentsTest extends AccidentScenario {
     terminal.run(restore);
     applyShop();
     assertShopHas(1001);
-    terminal.run(page.inline("ashlar backup target update offsite --read-only=false"));
+    terminal.run(page.inline("kubectl ashlar backup target update offsite --read-only=false"));
     terminal.run("ashlar backup create wednesday --volume shop/data --target offsite");
   }
 

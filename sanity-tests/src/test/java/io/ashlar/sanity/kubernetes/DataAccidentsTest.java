@@ -106,7 +106,7 @@ final class DataAccidentsTest extends AccidentScenario {
         .doesNotContain("locked");
     terminal.run(page.next("volume rewind"));
     assertShopHas(1001);
-    terminal.run(page.inline("ashlar schedule resume recent nightly"));
+    terminal.run(page.inline("kubectl ashlar schedule resume recent nightly"));
     ashlar("schedule", "delete", "recent", "nightly");
   }
 
@@ -116,7 +116,7 @@ final class DataAccidentsTest extends AccidentScenario {
     inShop("delete", "statefulset/web", "pvc/data");
     awaitVolumesDeleted();
 
-    assertThat(terminal.run(page.inline("ashlar trash list"))).contains("shop/data");
+    assertThat(terminal.run(page.inline("kubectl ashlar trash list"))).contains("shop/data");
     terminal.run(page.next("trash restore"));
     applyShop();
     assertShopHas(1001);
