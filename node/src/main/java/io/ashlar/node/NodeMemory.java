@@ -166,6 +166,11 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   }
 
   @Override
+  public boolean savesDeadBlockHints() {
+    return Feature.DEAD_BLOCK_HINTS.enabledAt(featureLevel.getAsInt());
+  }
+
+  @Override
   public boolean detectsLostWrites() {
     return Feature.LOST_WRITE_DETECTION.enabledAt(featureLevel.getAsInt());
   }

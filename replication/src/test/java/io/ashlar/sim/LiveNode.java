@@ -175,6 +175,11 @@ final class LiveNode {
     }
 
     @Override
+    public boolean savesDeadBlockHints() {
+      return Feature.DEAD_BLOCK_HINTS.enabledAt(cluster.featureLevel);
+    }
+
+    @Override
     public boolean mayDowngrade() {
       return true;
     }

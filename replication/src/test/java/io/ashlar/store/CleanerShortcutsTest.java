@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
+import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.store.map.Place;
 import io.ashlar.store.segment.Segments;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A live block that the cleaner's shortcuts miss is neither lost nor keeps its segment (I19). */
 final class CleanerShortcutsTest {
@@ -59,22 +62,33 @@ final class CleanerShortcutsTest {
     churnUntilMoved(1);
   }
 
-  @Test
-  void marksSurviveAGracefulRestart() {
-    fixture.write(replica, COLD, 10);
-    long page = Place.pageNumber(place(0));
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void marksSurviveAGracefulRestartIfTheFeatureLevelAllows(boolean allowed) {
+    NodeBudget node =
+        new NodeBudget() {
+          @Override
+          public boolean savesDeadBlockHints() {
+            return allowed;
+          }
+        };
+    StoreFixture own = new StoreFixture(1, SEGMENTS);
+    own.options = own.options.within(node, own.options.mapCacheBytes());
+    LogReplica volume = (LogReplica) own.format().open().create("v");
+    own.write(volume, COLD, 10);
+    long page = Place.pageNumber(volume.content().map(0).place(COLD));
     for (int i = 1; i <= 40; i++) {
-      fixture.write(replica, COLD + i, 10);
+      own.write(volume, COLD + i, 10);
     }
-    fixture.write(replica, COLD, 11);
-    fixture.store.park(() -> {});
-    fixture.reopen();
-    fixture.settle();
+    own.write(volume, COLD, 11);
+    own.store.park(() -> {});
+    own.reopen();
+    own.settle();
 
-    Segments restored = fixture.store.segments();
+    Segments restored = own.store.segments();
     assertThat(restored.isKnownDead(restored.segmentOf(page), restored.pageOf((int) page)))
-        .isTrue();
-    assertThat(StoreProbe.liveUnits(fixture.store)).isEqualTo(restored.liveTotal());
+        .isEqualTo(allowed);
+    assertThat(StoreProbe.liveUnits(own.store)).isEqualTo(restored.liveTotal());
   }
 
   @Test

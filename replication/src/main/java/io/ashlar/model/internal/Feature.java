@@ -177,6 +177,8 @@ public enum Feature {
   QUEUE_TIMES(8),
   /** A request for the reserve of a full pool says that its device is not newly mounted. */
   RESUMED_ALLOWANCE(8),
+  /** A graceful stop saves the marks of dead blocks in a free segment. */
+  DEAD_BLOCK_HINTS(8),
   /** A standby keeps its coordinator from one increment to the next. */
   RETAINED_COORDINATORS(7),
 

@@ -309,6 +309,10 @@ public final class Engine {
   }
 
   private void saveHints(Runnable done) {
+    if (!node.savesDeadBlockHints()) {
+      done.run();
+      return;
+    }
     hints.save(
         synced -> groupCommit.request(synced::accept),
         () -> {

@@ -72,6 +72,11 @@ public interface NodeBudget {
     return false;
   }
 
+  /** Whether the feature level lets a graceful stop save the marks of dead blocks. */
+  default boolean savesDeadBlockHints() {
+    return true;
+  }
+
   /**
    * Whether 0.3.0 may still have to open the disk. It addresses 16 TiB, and its replay memory grows
    * with the log.
