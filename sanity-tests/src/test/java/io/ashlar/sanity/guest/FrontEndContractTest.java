@@ -99,7 +99,11 @@ final class FrontEndContractTest {
           ? OVERRIDE
           : UBLK_RESIZES && !KERNEL.equals(GuestImage.USER_MODE) ? "ublk" : "nbd";
   private static final boolean SURVIVES_KILLS = !(FRONT_END.equals("fuse") && BEFORE_6_9);
-  private static final String FLAGS = OVERRIDE == null ? "" : "--front-end=" + OVERRIDE;
+
+  /** The loops of a large machine, although a guest has few CPUs. */
+  private static final String LOOPS = "--data-loops=8";
+
+  private static final String FLAGS = LOOPS + (OVERRIDE == null ? "" : " --front-end=" + OVERRIDE);
   private static final Map<String, String> DISK_NAMES =
       Map.of("ublk", "ublkb", "nbd", "nbd", "fuse", "loop");
 
@@ -217,15 +221,23 @@ final class FrontEndContractTest {
     }
   }
 
-  /** Requests wait for longer than the kernel's timer, first for the limit and then in a pause. */
+  /**
+   * Requests wait for longer than the kernel's timer: under a limit, in a volume that pauses and
+   * then completes them all at once, and in a daemon that pauses.
+   */
   @Test
   void deepQueuesSurviveLimitsAndPauses() throws Exception {
     Map<String, String> limited = Map.of("ashlar.io/bandwidth-limit", "10Mi");
     try (GuestVolume volume = new GuestVolume(cluster, guest, NODE, BLOCK, 64 * MIB, limited)) {
       DeepQueues load = new DeepQueues(guest, volume);
       load.awaitRequests(128);
-      volume.set("bandwidth-limit", "0");
-      for (int pause = 0; pause < 3; pause++) {
+      for (int pause = 0; pause < 5; pause++) {
+        volume.set("bandwidth-limit", "1Mi");
+        load.awaitRequests(5);
+        volume.set("bandwidth-limit", "0");
+        load.awaitRequests(96);
+      }
+      for (int pause = 0; pause < 2; pause++) {
         guest.run(VerifiedLoad.untilInFlight(volume.sysfs()));
         guest.run("kill -STOP $1; sleep 3; kill -CONT $1", node.daemonPid());
         load.awaitRequests(96);
