@@ -14,6 +14,7 @@ enum Cell {
   DSYNC_1("4 KiB O_DSYNC write, QD1", "IOPS"),
   APPEND("4 KiB append + fsync on ext4", "IOPS"),
   READ_BESIDE_SYNC("QD1 reads beside the volume's write + fdatasync", "IOPS"),
+  LARGE_READ("1 MiB sequential read, QD4", "MiB/s"),
   LARGE_WRITE("1 MiB write, QD4", "MiB/s"),
   LINKED_READ("4 KiB random read, QD32, through one clone link", "IOPS"),
   CHAIN_READ("4 KiB random read, QD32, through four clone links", "IOPS"),
@@ -110,6 +111,7 @@ enum Cell {
           DISCARD ->
           subject.isVolume() && subject.replicas == 1;
       case AGED_SCAN, IDLE_SCAN, REBUILD -> subject.replicas == 1;
+      case LARGE_READ -> subject == Subject.RAW || subject.isVolume();
       case SYNC_32, DSYNC_1 -> subject != Subject.QEMU;
       default -> true;
     };

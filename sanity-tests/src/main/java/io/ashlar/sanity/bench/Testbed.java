@@ -67,7 +67,7 @@ final class Testbed implements AutoCloseable {
     this.top = top;
     this.folder = folder;
     this.sizeBytes = sizeBytes;
-    this.diskBytes = DATABASE_BYTES + 10 * sizeBytes;
+    this.diskBytes = DATABASE_BYTES + 13 * sizeBytes;
     this.diskProfile = diskProfile;
     this.precondition = precondition && diskProfile.equals(UNTHROTTLED);
     this.peers = new Peers(folder.resolve("peers"), sizeBytes);
@@ -227,6 +227,11 @@ final class Testbed implements AutoCloseable {
   /** A second file or volume on the same node and disk. */
   Target neighbour(Subject subject) throws IOException, InterruptedException {
     return filled(subject, subject + "-neighbour");
+  }
+
+  /** A file or volume that no cell writes after it was filled in order. */
+  Target sequential(Subject subject) throws IOException, InterruptedException {
+    return filled(subject, subject + "-sequential");
   }
 
   private Target filled(Subject subject, String name) throws IOException, InterruptedException {

@@ -20,6 +20,7 @@ interface Trial {
       case DSYNC_1 -> fio(testbed, subject, Workload.RANDOM_WRITE_1, List.of("--sync=dsync"));
       case APPEND -> append(testbed, subject);
       case READ_BESIDE_SYNC -> besideCommits(testbed, subject);
+      case LARGE_READ -> scan(testbed.sequential(subject), testbed.sizeBytes());
       case LARGE_WRITE -> fio(testbed, subject, Workload.SEQUENTIAL_WRITE, List.of());
       case NEIGHBOUR -> besideNeighbour(testbed, subject);
       case PGBENCH_1 -> pgbench(testbed.database(subject), 1);
@@ -72,6 +73,10 @@ interface Trial {
       throws IOException, InterruptedException {
     Target target = testbed.target(subject);
     return seconds -> Bench.measure(workload, target, testbed.sizeBytes(), seconds, options);
+  }
+
+  private static Trial scan(Target target, long bytes) {
+    return seconds -> Bench.measure(Workload.SEQUENTIAL_READ, target, bytes, seconds, List.of());
   }
 
   /** The neighbour is a second fio job. The ramp time lets fair scheduling converge. */
