@@ -25,7 +25,6 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.DiskClass;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -34,8 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -45,7 +42,6 @@ import java.util.stream.Stream;
 final class Administrator {
   private static final int TURNS_MAX = 40;
   private static final String DELETE_NODE = "kubectl delete node ";
-  private static final Pattern OUT_OF_SYNC = Pattern.compile("out of sync since (\\S+Z)");
   private static final Set<FindingCode> LOSSES =
       EnumSet.of(
           FindingCode.DATA_LOST,
@@ -245,7 +241,7 @@ final class Administrator {
               () -> client().unpublish(warnedAbout(action), new NodeId(words.get(2)));
           case VOLUME_PROMOTE ->
               () -> {
-                requireTruthfulWarning(action);
+                new LossWarnings(site).checkPromotion(action);
                 promote(warnedAbout(action), new NodeId(words.get(1)));
               };
           case VOLUME_VERIFY -> () -> keep(warnedAbout(action), new NodeId(words.get(2)));
@@ -307,6 +303,7 @@ final class Administrator {
     requireWarning(action);
     BackupRecord backup = backups().get(action.arguments().getFirst());
     Violation.require(backup.good(), "the advice is to restore a damaged backup: %s", backup);
+    new LossWarnings(site).checkRestore(action, backup);
     VolumeRequest request =
         VolumeRequest.of(site.newName("restored"), SizeRange.ANY, SimClient.USE, Map.of());
     VolumeId restored = site.get(() -> site.restores().create(request, backup, false, "")).id();
@@ -373,40 +370,6 @@ final class Administrator {
         site.record(volume).membership().inSync().equals(Set.of(kept.replica)),
         "another replica than the one on %s is kept",
         node);
-  }
-
-  /** A promotion must lose no more than its warning says. */
-  private void requireTruthfulWarning(Action action) {
-    Truth truth = world.truth(warnedAbout(action));
-    Optional<ModelReplica> kept =
-        world.nodes.get(new NodeId(action.arguments().get(1))).current(truth.id);
-    if (kept.isEmpty() || kept.get().writes < 0 || kept.get().writes >= truth.writes) {
-      return;
-    }
-    long firstLostMillis = truth.writeMillis.getOrDefault(kept.get().writes + 1, Long.MAX_VALUE);
-    long lastLostMillis = truth.writeMillis.getOrDefault(truth.writes, firstLostMillis);
-    Matcher since = OUT_OF_SYNC.matcher(action.warning());
-    boolean truthful;
-    if (since.find()) {
-      world.count("promotions_dated");
-      truthful = firstLostMillis >= Instant.parse(since.group(1)).toEpochMilli();
-    } else if (action.warning().contains("has every write")) {
-      truthful =
-          lastLostMillis - firstLostMillis <= Duration.ofMinutes(1).toMillis()
-              && site.record(truth.id)
-                  .membership()
-                  .memberOn(kept.get().node.id)
-                  .orElseThrow()
-                  .inSync();
-    } else {
-      truthful = action.warning().contains("discards");
-    }
-    Violation.require(
-        truthful,
-        "'%s' loses more than its warning says (%s): %s",
-        action.command(),
-        action.warning(),
-        truth);
   }
 
   private void promote(VolumeId volume, NodeId node) {

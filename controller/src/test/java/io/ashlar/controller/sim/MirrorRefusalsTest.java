@@ -175,6 +175,9 @@ final class MirrorRefusalsTest {
     timeline.run(Duration.ofMinutes(5));
     assertThat(west.reports("MirrorLagging")).isTrue();
     assertThat(west.status().lag().orElseThrow()).isGreaterThan(Duration.ofMinutes(4));
+
+    var _ = promote(MirrorSpec.LATEST, false);
+    assertThat(west.reports("MirrorLagging")).isFalse();
   }
 
   @Test

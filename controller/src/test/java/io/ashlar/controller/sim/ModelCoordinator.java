@@ -401,6 +401,7 @@ final class ModelCoordinator {
     volume.writes++;
     volume.writeMillis.put(volume.writes, world.loop.epochMillis());
     settled++;
+    volume.versionMillis.put(settled, world.loop.epochMillis());
     acknowledged = settled;
     node.machine.ifPresent(_ -> node.flushed.put(volume.id.value(), settled));
     for (ModelReplica replica : replicas) {

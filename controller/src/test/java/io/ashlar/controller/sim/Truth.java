@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** What really happened to a volume, whatever the records say. */
@@ -19,6 +21,9 @@ final class Truth {
 
   /** By the count of writes, when that write was acknowledged, on the controllers' clock. */
   final Map<Long, Long> writeMillis = new HashMap<>();
+
+  /** The same times, by the version of the write. */
+  final NavigableMap<Long, Long> versionMillis = new TreeMap<>();
 
   /** Whether its user still wants the data. */
   boolean wanted = true;

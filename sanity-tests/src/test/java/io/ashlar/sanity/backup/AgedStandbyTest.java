@@ -9,6 +9,7 @@ import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
+import io.ashlar.sanity.internal.fixture.Advice;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,11 +84,13 @@ final class AgedStandbyTest {
     promoted.unmount();
 
     // The finding's way out.
-    site.ashlar("backup create renewal --volume copy --target offsite");
+    site.ashlar(Advice.of(site, "VolumeCountersLow", "backup create"));
     site.ashlar("backup restore renewal renewed --key-secret %s", key);
     assertThat(new SequenceWriter(site, work, KEY, List.of("renewed")).read())
         .containsOnly(written);
     assertThat(epoch("renewed")).isLessThan(100);
+    site.ashlar("volume delete copy --yes");
+    Advice.awaitEnd(site, "VolumeCountersLow");
   }
 
   private void start() throws Exception {

@@ -10,6 +10,7 @@ import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
+import io.ashlar.sanity.internal.fixture.Advice;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,7 +116,7 @@ final class MirrorTest {
         "dd if=/dev/urandom of=%s/ballast bs=1M count=1 conv=notrunc,fsync", stray.firstVolume());
     stray.unmount();
     long start = System.currentTimeMillis();
-    say(east.ashlar("mirror demote app --resync --yes"));
+    Advice.follow(east, "SplitBrain", "mirror demote app --resync", "--yes");
     awaitFreshData(east, 3);
     say("the resync took %d ms".formatted(System.currentTimeMillis() - start));
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
+import io.ashlar.sanity.internal.fixture.Advice;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,6 +105,23 @@ final class LockoutTest {
     volume.attach("node1");
     volume.mount("node1");
     cluster.write(volume, "node1");
+  }
+
+  @Test
+  @Order(4)
+  void anAuthorityThatExpiresSoonIsReplaced() throws Exception {
+    List<String> machines = List.of("node1", "node2", CONTROLLER);
+    for (String machine : machines) {
+      cluster.act("shutdown", machine);
+    }
+    for (String machine : machines) {
+      cluster.start(machine, clock("+3600d"));
+    }
+    cluster.awaitFinding("CertificateExpired", "node1, node2");
+    newToken("node1");
+    newToken("node2");
+    Advice.follow(cluster, "CertificateExpiring", "cluster rotate-ca", "");
+    cluster.awaitOk();
   }
 
   private static void newToken(String node) throws Exception {

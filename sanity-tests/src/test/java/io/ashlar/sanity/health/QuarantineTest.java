@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
+import io.ashlar.sanity.internal.fixture.Advice;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.StandingConditions;
 import io.ashlar.sanity.internal.fixture.Waits;
@@ -69,7 +70,7 @@ final class QuarantineTest {
     assertHealthyVolumeWorks();
     assertThat(crashes(NODE)).isEmpty();
 
-    cluster.ashlar(remedy);
+    Advice.follow(cluster, "RecordInvalid", remedy, "");
     useVictim();
   }
 
@@ -129,6 +130,7 @@ final class QuarantineTest {
     Path bug = inject(NODE, "disk-" + disk);
     awaitQuarantine("its disk default/" + disk);
     assertThat(cluster.ashlar("status || true"))
+        .contains("has quarantined its disk")
         .doesNotContain("disk remove", "disk add", "DiskMissing", "PoolFailed");
     assertThat(cluster.ashlar("disk list --node %s", NODE)).containsPattern(disk + ".*quarantined");
     assertThat(cluster.ashlar("disk remove --node %s %s 2>&1 || echo exit=$?", NODE, disk))

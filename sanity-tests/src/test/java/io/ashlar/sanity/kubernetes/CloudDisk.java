@@ -30,6 +30,11 @@ final class CloudDisk {
     }
   }
 
+  /** As a disk that was restored from another application's snapshot. */
+  synchronized void putFileSystem() throws IOException, InterruptedException {
+    run("mkfs.ext4", "-qF", file.toString());
+  }
+
   synchronized void attach(String to) throws IOException, InterruptedException {
     if (node.isEmpty()) {
       device = run("losetup", "--find", "--show", file.toString());

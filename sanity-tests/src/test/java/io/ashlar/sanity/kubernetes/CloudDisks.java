@@ -71,6 +71,10 @@ final class CloudDisks implements AutoCloseable {
     servers.put(path, new CsiServer(new CsiEndpoint(path), services, interceptor).start());
   }
 
+  void putDataOnNextDisk() {
+    driver.nextHasData.set(true);
+  }
+
   CloudDisk diskOf(String claim) throws IOException, InterruptedException {
     return driver.disk(kube.field("pvc/" + claim, ".spec.volumeName"));
   }

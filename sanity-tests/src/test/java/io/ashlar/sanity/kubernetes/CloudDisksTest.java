@@ -10,6 +10,7 @@ import io.ashlar.sanity.internal.checks.Check.Need;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -117,10 +118,12 @@ final class CloudDisksTest extends KubernetesScenario {
 
   private void install() throws Exception {
     kube.kubectl("label", "node", Kube.CONTROL_PLANE, "ashlar.io/computeonly-");
+    cloud.putDataOnNextDisk();
     installation.install(
         kube.top(),
         NO_WARM_UP,
         "pool.claimTemplate.storageClassName=cloud,pool.claimTemplate.count=2,pool.claimTemplate.size=2Gi");
+    eraseAClaimWithForeignData();
     await(
         "the claims are in use",
         () -> storageNodes().size() == 2 && !status().contains("ool claim"));
@@ -142,6 +145,18 @@ final class CloudDisksTest extends KubernetesScenario {
         "seek=16",
         "count=100",
         "conv=fsync,notrunc");
+  }
+
+  /** The finding names the node and the device, and the command that reuses the disk. */
+  private void eraseAClaimWithForeignData() throws Exception {
+    Pattern refused =
+        Pattern.compile(
+            "Node (\\S+) does not use the disk of pool claim \\S+ yet: (/dev/\\w+)[^}]*'ashlar disk"
+                + " add --erase'");
+    await("the disk is refused", () -> refused.matcher(ashlar("status", "-o", "json")).find());
+    MatchResult finding =
+        refused.matcher(ashlar("status", "-o", "json")).results().findFirst().orElseThrow();
+    ashlar("disk", "add", "--erase", "--yes", "--node", finding.group(1), finding.group(2));
   }
 
   /** As a node pool does with an emptied node, with no step of Ashlar's own. */

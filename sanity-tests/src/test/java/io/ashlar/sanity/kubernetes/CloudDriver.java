@@ -37,6 +37,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The CSI services of a cloud with zonal {@link CloudDisk}s, as raw block volumes. */
 final class CloudDriver {
@@ -51,6 +52,9 @@ final class CloudDriver {
   private final Kube kube;
   private final Path directory;
   private final Map<String, CloudDisk> disks = new ConcurrentHashMap<>();
+
+  /** The next disk that is created holds a file system. */
+  final AtomicBoolean nextHasData = new AtomicBoolean();
 
   CloudDriver(Kube kube, Path directory) {
     this.kube = kube;
@@ -124,6 +128,9 @@ final class CloudDriver {
   private CreateVolumeResponse create(CreateVolumeRequest request) throws Exception {
     long bytes = request.getCapacityRange().getRequiredBytes();
     disk(request.getName()).growTo(bytes);
+    if (nextHasData.getAndSet(false)) {
+      disk(request.getName()).putFileSystem();
+    }
     var response = CreateVolumeResponse.newBuilder();
     response
         .getVolumeBuilder()

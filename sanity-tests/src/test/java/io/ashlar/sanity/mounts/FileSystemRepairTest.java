@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Tier;
+import io.ashlar.sanity.internal.fixture.Advice;
 import io.ashlar.sanity.internal.fixture.Nodes;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
@@ -65,24 +66,15 @@ final class FileSystemRepairTest {
     volume.detach(NODE);
   }
 
-  private static String advice(String code) {
-    return cluster
-        .awaitFindings(code)
-        .path("findings")
-        .valueStream()
-        .filter(it -> it.path("code").asText().equals(code))
-        .findFirst()
-        .orElseThrow()
-        .path("command")
-        .asText()
-        .substring("ashlar ".length());
+  private static String repairCommand() {
+    return Advice.of(cluster, "FileSystemCorrupt", "volume repair");
   }
 
   @Test
   void anEncryptedExt4IsRepairedWhileItsPodRetries() throws Exception {
     PodVolume volume =
         corrupted(CsiVolume.EXT4, true, "printf 'clri <2>\\nssv state 2\\n' | debugfs -w -f - $0");
-    String repair = advice("FileSystemCorrupt");
+    String repair = repairCommand();
     assertThat(cluster.ashlar("%s --dry-run 2>&1 || echo exit=$?", repair))
         .contains("Root inode is not a directory", "exit=1");
     assertThat(cluster.get("/snapshots?volume=" + volume.id()).path("items")).isEmpty();
@@ -113,7 +105,7 @@ final class FileSystemRepairTest {
     volume.attach(NODE);
     assertThatThrownBy(() -> volume.stage(NODE)).hasMessageContaining("is corrupt");
     volume.detach(NODE);
-    assertThat(cluster.ashlar("%s", advice("FileSystemCorrupt"))).contains("is repaired");
+    assertThat(cluster.ashlar("%s", repairCommand())).contains("is repaired");
     cluster.awaitOk();
   }
 
@@ -125,8 +117,7 @@ final class FileSystemRepairTest {
             false,
             "xfs_db -x -c 'sb 0' -c 'addr rootino' -c 'write -d core.magic 0' $0");
     volume.detach(NODE);
-    assertThat(cluster.ashlar("%s", advice("FileSystemCorrupt")))
-        .contains("xfs_repair", "is repaired");
+    assertThat(cluster.ashlar("%s", repairCommand())).contains("xfs_repair", "is repaired");
     cluster.awaitOk();
     volume.attach(NODE);
     start(volume);
