@@ -43,29 +43,29 @@
     <netty.version>4.2.21.Final</netty.version>
     <guava.version>33.8.0-jre</guava.version>
     <jna.version>5.19.1</jna.version>
-    <!-- Metric names are a released interface. 1.18 awaits the checks monitoring and compatibility. -->
-    <micrometer.version>1.17.2</micrometer.version>
-    <!-- Decodes stored blocks, and has no known advisory. 1.14 awaits the checks compression and compatibility. -->
-    <lz4.version>1.13.0</lz4.version>
+    <!-- Metric names are a released interface. Checks: monitoring, compatibility. -->
+    <micrometer.version>1.18.1</micrometer.version>
+    <!-- Decodes stored blocks. Checks: compression, compatibility. -->
+    <lz4.version>1.17.1</lz4.version>
     <!-- The newest one that is all JNI: later ones take half a second of the data loop at first use. -->
     <zstd.version>1.5.7-16</zstd.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <azure-sdk.version>1.3.8</azure-sdk.version>
-    <!-- The BOM's version does not resolve, and later ones need a newer azure-core. -->
+    <!-- Later ones need a newer azure-core than the BOM's. -->
     <azure-http.version>1.1.4</azure-http.version>
-    <!-- Holds the embedded metadata store. 3.54 awaits the checks cluster-stores and compatibility. -->
-    <sqlite.version>3.51.1.0</sqlite.version>
-    <!-- Writes the stored records. 2.23 awaits the check compatibility. -->
-    <jackson.version>2.22.4</jackson.version>
+    <!-- Holds the embedded metadata store. Checks: cluster-stores, compatibility. -->
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <!-- Writes the stored records. Check: compatibility. -->
+    <jackson.version>2.23.0</jackson.version>
     <!-- Only an indirect dependency. This patch of its line fixes CVE-2026-83557 and CVE-2026-19032. -->
     <jackson3.version>3.1.6</jackson3.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <!-- The newest one with a client on the JDK's HTTP; that of 8.0.0 needs Vert.x 5, which is not published whole. -->
+    <!-- The newest one with a client on the JDK's HTTP, which keeps Vert.x 5 out of the image. -->
     <kubernetes-client.version>7.8.0</kubernetes-client.version>
-    <!-- Writes the certificates. 1.87 awaits the checks of rotation and of released data. -->
-    <bouncycastle.version>1.86</bouncycastle.version>
-    <!-- Serves the API, and has no known advisory. 7.3 awaits the checks bad-input and web-ui. -->
-    <javalin.version>7.2.3</javalin.version>
+    <!-- Writes the certificates. Check: compatibility. -->
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <!-- Serves the API. Checks: bad-input, web-ui. -->
+    <javalin.version>7.3.0</javalin.version>
     <jetty.version>12.1.15</jetty.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -80,7 +80,6 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.0</awaitility.version>
 
-    <!-- The newest one whose dependencies resolve. -->
     <error-prone.version>2.50.0</error-prone.version>
     <!-- The newest one with an all-deps jar. -->
     <google-java-format.version>1.37.0</google-java-format.version>
