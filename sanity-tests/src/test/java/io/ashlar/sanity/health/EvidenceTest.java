@@ -8,10 +8,13 @@ import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.internal.fixture.StandingConditions;
+import io.ashlar.sanity.internal.fixture.StandingConditions.Condition;
 import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -40,6 +43,23 @@ final class EvidenceTest {
       assertThat(Files.readString(cluster.folder("node1").resolve("log")))
           .contains("event=member_slow");
     }
+  }
+
+  @Test
+  void aDrainEndsBeneathEveryStandingCondition() throws Exception {
+    FaultyCluster cluster = start(2, "--disk-size", "1G");
+    CsiVolume volume = cluster.volume("db", "node1", 1);
+    cluster.io(volume, "node1", "write -P 7 8M 8M");
+    try (var _ = new StandingConditions(cluster, 2, EnumSet.allOf(Condition.class));
+        var _ = cluster.load(volume, "node1", COMMITS + " --size=8M")) {
+      cluster.addNode();
+      cluster.ashlar("node drain node1 --wait");
+      cluster.awaitReplicas("db", "node2", "node3");
+      assertThat(cluster.fetch("/volumes").findValues("copies").toString()).doesNotContain("node1");
+    }
+    cluster.io(volume, "node1", "read -P 7 8M 8M");
+    assertThat(cluster.ashlar("volume verify db")).contains("identical");
+    assertThat(cluster.get("/events").toString()).doesNotContain("CopyAbandoned", "DataLost");
   }
 
   @Test
