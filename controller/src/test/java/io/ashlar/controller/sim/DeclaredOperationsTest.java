@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.declared.OperationReconciler;
 import io.ashlar.controller.internal.declared.OperationSpec;
 import io.ashlar.controller.internal.declared.OperationStatus;
 import io.ashlar.controller.internal.operation.OperationService;
+import io.ashlar.controller.internal.request.Once;
 import io.ashlar.controller.store.ClusterStore;
 import java.time.Duration;
 import java.util.HashMap;
@@ -106,6 +107,32 @@ final class DeclaredOperationsTest {
     assertThat(outcome.get().phase()).isEqualTo(rewinds ? "Succeeded" : "Cancelled");
     manifest.delete();
     assertIdle(manifest, outcome.get().phase(), "");
+  }
+
+  @Test
+  void aUsersRequestOfTheSameInstantIsNotTakenForIt() {
+    String claim = app.claims.getFirst();
+    OperationManifest manifest =
+        OperationManifest.of(site, new OperationSpec.Replace(claim, null, app.deleted.value()));
+    ModelResources seen = new ModelResources(world);
+    seen.apply(OperationSpec.KIND, ModelSite.NAMESPACE, manifest.name(), manifest.spec());
+    new OperationReconciler(
+            seen,
+            world.store.connect(world.loop.new ProcessPlatform()),
+            site.backups(),
+            world.kubernetes)
+        .step();
+    var _ =
+        site.services()
+            .trash()
+            .replace(
+                app.deleted.value(),
+                Optional.of(ModelSite.NAMESPACE + "/" + claim),
+                Once.UNCONDITIONAL);
+
+    OperationStatus status = manifest.run();
+    assertThat(status.phase()).isNotEqualTo("Succeeded");
+    assertThat(status.message()).contains("another replacement");
   }
 
   private void cancel(String id) {

@@ -174,7 +174,7 @@ final class OperationRunner {
             AGAIN);
       }
       Plan plan = action.plan();
-      long now = now();
+      long now = Once.conditionalMillis(now());
       // The time identifies the operation among those of its volume.
       if (now == plan.lastMillis()
           || others.stream()

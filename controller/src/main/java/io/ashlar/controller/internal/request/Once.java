@@ -10,8 +10,16 @@ import java.util.Optional;
  */
 @FunctionalInterface
 public interface Once {
-  /** For a request that its caller makes only once. */
-  Once UNCONDITIONAL = (_, _, nowMillis) -> nowMillis;
+  /**
+   * For a request that its caller makes only once. Its time is even and that of a conditional one
+   * odd, so that two requests of the same instant are not taken for each other.
+   */
+  Once UNCONDITIONAL = (_, _, nowMillis) -> nowMillis & ~1L;
+
+  /** The time that identifies a conditional request that is accepted now. */
+  static long conditionalMillis(long nowMillis) {
+    return nowMillis | 1;
+  }
 
   /**
    * Returns the time to record as that of the request, which also identifies it.
