@@ -46,11 +46,20 @@ jobs:
         run: .ci/as-root .ci/publish
         env:
           GH_TOKEN: ${{ github.token }}
+      # A private repository has attestations only with GitHub Enterprise Cloud.
       - name: Sign the provenance of the files
+        if: ${{ !github.event.repository.private }}
         uses: actions/attest-build-provenance@v3
-        with: {subject-checksums: target/release/SHA256SUMS}
+        with: {subject-path: target/release/*}
       - name: Sign the provenance of the image
+        if: ${{ !github.event.repository.private }}
         uses: actions/attest-build-provenance@v3
         with:
           subject-name: ${{ steps.publish.outputs.image }}
           subject-digest: ${{ steps.publish.outputs.digest }}
+      - name: Sign the provenance of the chart
+        if: ${{ !github.event.repository.private }}
+        uses: actions/attest-build-provenance@v3
+        with:
+          subject-name: ${{ steps.publish.outputs.chart }}
+          subject-digest: ${{ steps.publish.outputs.chart-digest }}
