@@ -128,7 +128,7 @@ abstract class VolumeScenario {
         .collect(Collectors.toMap(Snapshot::getSourceVolumeId, this::deletedLater));
   }
 
-  private Snapshot deletedLater(Snapshot snapshot) {
+  Snapshot deletedLater(Snapshot snapshot) {
     var request =
         DeleteSnapshotRequest.newBuilder().setSnapshotId(snapshot.getSnapshotId()).build();
     cleanups.push(() -> controller().call(ControllerGrpc.getDeleteSnapshotMethod(), request));

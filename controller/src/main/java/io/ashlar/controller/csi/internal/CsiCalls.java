@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads CSI requests into the services' types, and checks what only CSI can get wrong. */
 public final class CsiCalls {
@@ -34,6 +36,10 @@ public final class CsiCalls {
   private static final Duration RESPONSE_MARGIN = Duration.ofMillis(200);
 
   private static final int FLAGS_BYTES_MAX = 4096;
+
+  /** With these, SMB and FAT mounts set the owner and mode of all files. */
+  private static final Pattern OWNER_OPTION =
+      Pattern.compile("(?:^|,)(uid|gid|dir_mode|file_mode|umask|dmask|fmask)=");
 
   private CsiCalls() {}
 
@@ -49,6 +55,7 @@ public final class CsiCalls {
 
   public static VolumeRequest volumeRequest(CreateVolumeRequest request) {
     Checks.requireName(request.getName());
+    request.getVolumeCapabilitiesList().forEach(CsiCalls::requireNoOwnerOption);
     return new VolumeRequest(
         request.getName(),
         size(request.getCapacityRange()),
@@ -60,6 +67,22 @@ public final class CsiCalls {
         new VolumeRequest.Topology(
             segments(request.getAccessibilityRequirements().getRequisiteList()),
             segments(request.getAccessibilityRequirements().getPreferredList())));
+  }
+
+  /** The claim would bind, and never mount. The NFS mount of a shared claim ignores them. */
+  private static void requireNoOwnerOption(VolumeCapability capability) {
+    if (use(capability).multiNode()) {
+      return;
+    }
+    for (String flag : capability.getMount().getMountFlagsList()) {
+      Matcher option = OWNER_OPTION.matcher(flag);
+      if (option.find()) {
+        throw Checks.invalid(
+            "ext4 and XFS have no mount option '%s': use a class without it, and set"
+                + " securityContext.fsGroup in the pod instead",
+            option.group(1));
+      }
+    }
   }
 
   private static VolumeRequest.Source source(CreateVolumeRequest request) {

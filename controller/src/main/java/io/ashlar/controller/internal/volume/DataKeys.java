@@ -27,8 +27,9 @@ record DataKeys(WrappingKeys keys) {
     boolean encrypted = requested.orElse(inherited.isPresent());
     if ((source.isPresent() || inherited.isPresent()) && inherited.isPresent() != encrypted) {
       throw Checks.invalid(
-          "the source is %s, and the new volume must match it (ashlar.io/encryption)",
-          inherited.isPresent() ? "encrypted" : "not encrypted");
+          "the source is %s, and the new volume must match it: set ashlar.io/encryption=%s, or use"
+              + " a class that does not set it",
+          inherited.isPresent() ? "encrypted" : "not encrypted", inherited.isPresent());
     }
     if (!encrypted) {
       return Optional.empty();

@@ -1,5 +1,7 @@
 package io.ashlar.controller.internal.volume;
 
+import static io.ashlar.model.VolumeParameter.SECTOR_SIZE;
+
 import io.ashlar.controller.internal.parameter.ParameterLocks;
 import io.ashlar.controller.internal.parameter.ParameterParser;
 import io.ashlar.controller.internal.parameter.Parameters;
@@ -8,6 +10,7 @@ import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.Feature;
@@ -25,6 +28,7 @@ public final class NewVolumeSettings {
   private final VolumeRequest request;
   private final SortedMap<String, String> parameters;
   private final Optional<VolumeRecord> template;
+  private final Map<String, String> defaults;
   private final Optional<ClaimState> claim;
   private final SortedMap<String, String> labels;
   private final Parameters effective;
@@ -46,6 +50,7 @@ public final class NewVolumeSettings {
     this.request = request;
     this.parameters = parameters;
     this.template = template;
+    this.defaults = ParameterParser.normalise("parameter", defaults);
     String namespace = request.claimNamespace();
     String name = request.claimName();
     claim =
@@ -58,10 +63,7 @@ public final class NewVolumeSettings {
         Parameters.of(
             template
                 .map(it -> Parameters.inherited(it, parameters))
-                .orElseGet(
-                    () ->
-                        Parameters.inherited(
-                            ParameterParser.normalise("parameter", defaults), parameters)),
+                .orElseGet(() -> Parameters.inherited(this.defaults, parameters)),
             labels);
   }
 
@@ -108,15 +110,16 @@ public final class NewVolumeSettings {
         .withSize(sizeBytes, upgraded ? request.size().requiredBytes() : 0);
   }
 
-  /** A partition table counts in sectors, so a clone keeps the sector size unless it sets one. */
   private Map<String, String> settings(
       Optional<SnapshotContent> source, IntPredicate levelReached) {
-    String key = VolumeParameter.SECTOR_SIZE.key();
     Map<String, String> settings = new TreeMap<>(effective.settings());
-    if (!parameters.containsKey(key) && !labels.containsKey(key)) {
-      source
-          .map(it -> it.volume().spec().settings().get(key))
-          .ifPresent(it -> settings.put(key, it));
+    String sectorsOfSource =
+        source.isPresent()
+            ? SECTOR_SIZE.in(source.get().volume().spec().settings())
+            : defaults.get(SECTOR_SIZE.key());
+    if (sectorsOfSource != null && !overridesSectorSize()) {
+      settings.put(SECTOR_SIZE.key(), sectorsOfSource);
+      settings.remove(SECTOR_SIZE.key(), SECTOR_SIZE.defaultValue());
     }
     if (source.isPresent()
         && isReadByDataMover()
@@ -124,6 +127,19 @@ public final class NewVolumeSettings {
       settings.put(VolumeParameter.CLONE_MODE.key(), "linked");
     }
     return settings;
+  }
+
+  /**
+   * A partition table counts in sectors, and a file system may use units as small as they are. So a
+   * class, which describes new volumes, can only give a copy's file system smaller sectors. A label
+   * or a command is about this volume.
+   */
+  private boolean overridesSectorSize() {
+    String ofClass = parameters.get(SECTOR_SIZE.key());
+    if (labels.containsKey(SECTOR_SIZE.key()) || (ofClass != null && claim.isEmpty())) {
+      return true;
+    }
+    return "512".equals(ofClass) && request.uses().stream().noneMatch(VolumeUse::block);
   }
 
   /** Such a claim is deleted once it has been read, so it needs no space for a copy. */
