@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
- * Why volumes fail to mount or to grow on this node, for CSI volume health and the cluster's
+ * Why volumes fail to mount, grow or unmount on this node, for CSI volume health and the cluster's
  * status. Bounded, because no unstage follows a stage that failed for good. Thread-safe.
  */
 final class MountFailures {
@@ -151,8 +151,10 @@ final class MountFailures {
     Optional<VolumeId> volume = Requests.volumeId(volumeId);
     try {
       attempt.run();
-    } catch (IOException failed) {
-      volume.ifPresent(it -> unmountFailed(it, failed));
+    } catch (IOException | RuntimeException failed) {
+      if (failed instanceof IOException || !isTransient(failed)) {
+        volume.ifPresent(it -> unmountFailed(it, failed));
+      }
       throw failed;
     }
     volume.ifPresent(this::unmounted);
@@ -161,7 +163,7 @@ final class MountFailures {
   /**
    * A process that holds a mount for a moment is no news, so only a retry's failure is reported.
    */
-  private synchronized void unmountFailed(VolumeId volume, IOException cause) {
+  private synchronized void unmountFailed(VolumeId volume, Exception cause) {
     long now = clock.getAsLong();
     Failure last = unmounts.get(volume);
     boolean repeated = last != null && now - last.millis < RETRY_WINDOW.toMillis();
@@ -190,7 +192,7 @@ final class MountFailures {
           failed instanceof RefusedException refused
               && refused.kind() == RefusedException.Kind.WRONG_STATE;
       if (refusedState || (failed instanceof IOException && !isTransient(failed))) {
-        notExpanded(volume, String.valueOf(failed.getMessage()));
+        notExpanded(volume, StatusMapper.describe(failed));
       }
       throw failed;
     }

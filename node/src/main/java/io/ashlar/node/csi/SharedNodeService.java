@@ -64,7 +64,9 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
     this.mounts = new SharedMounts(shares, deviceDir);
   }
 
-  /** What keeps local and shared volumes from mounting or growing here. Never blocks. */
+  /**
+   * What keeps local and shared volumes from mounting, growing or unmounting here. Never blocks.
+   */
   @Internal
   public List<VolumeProblem> mountProblems() {
     return Stream.concat(single.failures.problems().stream(), failures.problems().stream())
@@ -126,7 +128,7 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
         NodeUnstageVolumeResponse.class,
         observer,
         () -> {
-          mounts.unstage(volume, path);
+          failures.unmounting(volume.value(), () -> mounts.unstage(volume, path));
           failures.unstaged(volume);
           return NodeUnstageVolumeResponse.getDefaultInstance();
         });
@@ -168,7 +170,7 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
         NodeUnpublishVolumeResponse.class,
         observer,
         () -> {
-          mounts.unpublish(volume, path);
+          failures.unmounting(volume.value(), () -> mounts.unpublish(volume, path));
           return NodeUnpublishVolumeResponse.getDefaultInstance();
         });
   }

@@ -40,13 +40,16 @@ public final class StatusMapper implements StatusOf {
 
   /** The message of a FileSystemException without a reason is only a path. */
   static String describe(Exception failed) {
+    if (failed instanceof UncheckedIOException wrapped) {
+      return describe(wrapped.getCause());
+    }
     if (failed instanceof FileSystemException bare && bare.getReason() == null) {
       String type = bare.getClass().getSimpleName().replace("Exception", "");
       return bare.getMessage()
           + ": "
           + type.replaceAll("(?<=.)(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
     }
-    return String.valueOf(failed.getMessage());
+    return failed.getMessage() == null ? failed.toString() : failed.getMessage();
   }
 
   /** As the CSI specification wants it of secrets. */

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class ChildProcess {
   private static final Logger log = LoggerFactory.getLogger(ChildProcess.class);
   private static final int OUTPUT_BYTES_MAX = 64 << 10;
+  private static final int EXIT_KILLED = 128 + 9;
   private static final long DRAIN_MILLIS = 2_000;
   private static final long BUSY_MILLIS = 10_000;
   private static final long BUSY_POLL_MILLIS = 200;
@@ -141,9 +142,15 @@ public final class ChildProcess {
   }
 
   public static CommandException failure(List<String> command, Result result) {
+    String cause = result.said();
+    if (cause.isEmpty()) {
+      cause =
+          result.exitCode() == EXIT_KILLED
+              ? "it was killed, as happens when the node daemon's container is out of memory"
+              : "it printed nothing; see the node's kernel log";
+    }
     String text =
-        "'%s' ended with %d: %s"
-            .formatted(String.join(" ", command), result.exitCode(), result.said());
+        "'%s' ended with %d: %s".formatted(String.join(" ", command), result.exitCode(), cause);
     return new CommandException(text, result.exitCode());
   }
 

@@ -117,7 +117,7 @@ public final class Mounter {
   public void unmount(Path target) throws IOException {
     for (int i = 0; i < STACK_MAX && MountTable.read().isMounted(target); i++) {
       List<String> command = List.of("umount", "--", MountTable.normal(target));
-      ChildProcess.Result result = unmountUnlessBusy(target, command);
+      ChildProcess.Result result = unmountUnlessBusy(limit, target.toString(), command);
       if (!result.isOk() && !result.said().contains(ALREADY_GONE)) {
         throw ChildProcess.failure(command, result);
       }
@@ -127,7 +127,7 @@ public final class Mounter {
     }
   }
 
-  private ChildProcess.Result unmountUnlessBusy(Path target, List<String> command)
+  static ChildProcess.Result unmountUnlessBusy(Duration limit, String target, List<String> command)
       throws IOException {
     try {
       return ChildProcess.retryWhileBusy(limit, PROBE_PATIENCE, command);

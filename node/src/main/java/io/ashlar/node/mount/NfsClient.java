@@ -90,9 +90,12 @@ public final class NfsClient {
 
   /** Does not stat the path, which would wait for the server. */
   public static void unmount(MountEntry mount) throws IOException {
-    ChildProcess.require(
-        TIMEOUT,
-        List.of("umount", "--internal-only", "--no-canonicalize", "--", mount.mountPoint()));
+    List<String> command =
+        List.of("umount", "--internal-only", "--no-canonicalize", "--", mount.mountPoint());
+    ChildProcess.Result result = Mounter.unmountUnlessBusy(TIMEOUT, mount.mountPoint(), command);
+    if (!result.isOk()) {
+      throw ChildProcess.failure(command, result);
+    }
   }
 
   public static boolean isMountOf(String export, MountEntry mount) {

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.control.v1.VolumeProblem;
 import io.ashlar.control.v1.VolumeProblem.Kind;
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.mount.CommandException;
 import io.grpc.Status;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +56,14 @@ final class MountFailuresTest {
     assertThat(after(new IOException("mkfs failed"))).hasSize(1);
     now += MountFailures.RETRY_WINDOW.toMillis() + 1;
     assertThat(reported()).isEmpty();
+  }
+
+  @Test
+  void noErrorIsOnlyAPathOrATool() {
+    after(new UncheckedIOException(new AccessDeniedException("/target")));
+    assertThat(failures.message(VOLUME)).contains("/target: access denied");
+    after(ChildProcess.failure(List.of("e2fsck"), new ChildProcess.Result(137, "", "")));
+    assertThat(failures.message(VOLUME).orElseThrow()).contains("e2fsck", "out of memory");
   }
 
   @Test

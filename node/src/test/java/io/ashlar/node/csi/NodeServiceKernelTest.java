@@ -6,6 +6,7 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.CALLS_REAL_METHODS;
 import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 import static org.mockito.Mockito.withSettings;
 
 import io.ashlar.control.v1.FormatState;
@@ -36,6 +37,7 @@ import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
 import io.ashlar.node.mount.Usage;
+import io.ashlar.node.share.NodeShares;
 import io.ashlar.sys.DeviceNodes;
 import io.ashlar.testing.Eventually;
 import io.grpc.ManagedChannel;
@@ -625,6 +627,43 @@ final class NodeServiceKernelTest {
     unpublish(target());
     assertThat(service.failures.problems()).isEmpty();
     unstage();
+  }
+
+  @Test
+  void aForeignMountOverTheStagingPathIsReported() throws Exception {
+    node.nodeStageVolume(stage(withFlags("ext4")));
+    ChildProcess.require(LIMIT, List.of("mount", "-t", "tmpfs", "agent", staging().toString()));
+    try {
+      for (int call = 0; call < 2; call++) {
+        refused(Status.Code.FAILED_PRECONDITION, "something else mounted", this::unstage);
+      }
+      assertThat(service.failures.problems())
+          .singleElement()
+          .asString()
+          .contains("UNMOUNT_FAILED", "agent");
+    } finally {
+      ChildProcess.require(LIMIT, List.of("umount", staging().toString()));
+    }
+    unstage();
+  }
+
+  @Test
+  void aSharedVolumesTargetThatCannotBeRemovedIsReported() throws IOException {
+    NodeShares shares = mock(NodeShares.class, withSettings().mockMaker(MockMakers.INLINE));
+    when(shares.contains(new VolumeId(ID))).thenReturn(true);
+    Files.createFile(Files.createDirectory(target()).resolve("stray"));
+    var request =
+        NodeUnpublishVolumeRequest.newBuilder()
+            .setVolumeId(ID)
+            .setTargetPath(target().toString())
+            .build();
+    try (SharedNodeService shared = new SharedNodeService(service, shares)) {
+      for (int call = 0; call < 2; call++) {
+        assertThatThrownBy(() -> shared.nodeUnpublishVolume(request, null))
+            .hasMessageContaining("the directory is not empty");
+      }
+      assertThat(shared.mountProblems()).singleElement().asString().contains("UNMOUNT_FAILED");
+    }
   }
 
   @Test

@@ -84,7 +84,8 @@ record MountFindings(Cluster cluster, Function<VolumeRecord, String> name) {
               : "%s cannot be unmounted%s: %s.".formatted(subject, where, first.report.detail()),
           tenant
               ? "Ask a storage administrator."
-              : "Do that on the node. The kubelet then retries, and the pod ends.",
+              : "Remove the cause on that node. The kubelet then retries, and the pod ends. If it"
+                  + " cannot be removed, drain and restart the node.",
           "ashlar volume get " + volume,
           volumes,
           volumes.size());
@@ -118,9 +119,9 @@ record MountFindings(Cluster cluster, Function<VolumeRecord, String> name) {
               + " the node's kernel log names the cause. Otherwise check the file system with"
               + " 'ashlar volume repair --dry-run'.";
       case EXPANSION_FAILED ->
-          "Restart the pod, because the file system grows when it is mounted. If the error remains,"
-              + " give the node daemon CAP_SYS_RESOURCE, or move the files to a new claim with"
-              + " 'ashlar migrate'.";
+          "Restart the pod, or unmount and mount the volume, because the file system grows when it"
+              + " is mounted. If the error remains, give the node daemon CAP_SYS_RESOURCE, or move"
+              + " the files to a new claim with 'ashlar migrate'.";
       default ->
           "Follow the error's advice, and any finding about the volume or its node. Otherwise stop"
               + " the volume's pods on that node, and start them again.";
