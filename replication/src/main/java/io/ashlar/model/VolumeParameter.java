@@ -149,7 +149,7 @@ public enum VolumeParameter {
       ParameterType.GROUP,
       "",
       "Keeps the single replicas of a namespace's volumes with this value apart; none opts out. By"
-          + " default, claims that differ only in their last number form a group."),
+          + " default, an operator's labels or the claims' names define the groups."),
   STAY_ON_DRAIN(
       Support.MUTABLE,
       ParameterType.FLAG,

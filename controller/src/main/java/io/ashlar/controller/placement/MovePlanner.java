@@ -1,14 +1,16 @@
 package io.ashlar.controller.placement;
 
-import io.ashlar.controller.internal.space.Siblings;
 import io.ashlar.controller.placement.Move.Reason;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.MemberGroup;
+import io.ashlar.controller.state.internal.MemberGroup.Relation;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.Internal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +30,7 @@ import java.util.stream.Stream;
  * pools, volumes without their local replica, replica pairs that share a node or a domain, replicas
  * beside the only API server, sum of squared replica counts of the nodes) and raises none before
  * it, so moves converge. The single replicas of an application's members count as replicas of one
- * volume.
+ * volume, and a member whose volumes are on different nodes counts as such a pair.
  */
 public final class MovePlanner {
   /** Nodes are balanced while their replica counts differ by less than either threshold. */
@@ -39,11 +41,20 @@ public final class MovePlanner {
   /** A shared node counts for more than any number of shared domains. */
   private static final long SHARED_NODE = 1 << 20;
 
+  /** A node shared with a member of another pool. It does not outrank data locality. */
+  private static final long SHARED_WITH_POOL = 1 << 14;
+
+  /** Two volumes of one member on different nodes, which counts for more than shared domains. */
+  private static final long SPLIT_MEMBER = 1 << 9;
+
   private final Placement placement;
   private final Map<NodeId, Candidate> nodes = new HashMap<>();
   private final Function<NodeId, Duration> stableFor;
   private final Optional<NodeId> soleApiServer;
   private Function<VolumeRecord, List<VolumeRecord>> siblings = _ -> List.of();
+
+  /** Another replica of the volume, or one of its application. */
+  private record Neighbour(NodeId node, Relation relation) {}
 
   /**
    * @param crowding change in the number of replica pairs that share a failure domain
@@ -92,7 +103,7 @@ public final class MovePlanner {
   /** Whether two replicas are in one failure domain. Only then can a move spread them. */
   public boolean sharesDomain(VolumeRecord volume) {
     PlacementRules rules = PlacementRules.of(volume.spec());
-    List<NodeId> taken = Siblings.nodesOf(siblings.apply(volume));
+    List<Neighbour> taken = siblingReplicas(volume);
     if (!taken.isEmpty()) {
       return volume.replicas().stream()
           .anyMatch(
@@ -169,7 +180,7 @@ public final class MovePlanner {
     }
     Set<NodeId> holders = volume.replicas().stream().map(Member::node).collect(Collectors.toSet());
     PlacementRequest request = PlacementRequest.more(1, volume.spec(), holders, Set.of());
-    List<NodeId> taken = Siblings.nodesOf(siblings.apply(volume));
+    List<Neighbour> taken = siblingReplicas(volume);
     return holders.stream()
         .map(nodes::get)
         .filter(from -> mayLeave(volume, request.rules(), from, reason))
@@ -205,26 +216,42 @@ public final class MovePlanner {
         : request;
   }
 
+  private List<Neighbour> siblingReplicas(VolumeRecord volume) {
+    List<Neighbour> replicas = new ArrayList<>();
+    for (VolumeRecord sibling : siblings.apply(volume)) {
+      Relation relation = MemberGroup.relation(volume.spec(), sibling.spec());
+      sibling.replicas().forEach(it -> replicas.add(new Neighbour(it.node(), relation)));
+    }
+    return replicas;
+  }
+
   /**
-   * @param taken the nodes of the other members of the volume's application
+   * @param taken the replicas of the other volumes of the volume's application
    */
-  private Stream<Option> options(PlacementRequest request, Candidate from, List<NodeId> taken) {
-    List<NodeId> others =
-        Stream.concat(
-                request.holders().stream().filter(id -> !id.equals(from.id())), taken.stream())
-            .toList();
+  private Stream<Option> options(PlacementRequest request, Candidate from, List<Neighbour> taken) {
+    List<Neighbour> others = new ArrayList<>(taken);
+    for (NodeId holder : request.holders()) {
+      if (!holder.equals(from.id())) {
+        others.add(new Neighbour(holder, Relation.PEER));
+      }
+    }
     long before = crowding(request.rules(), others, from);
     return nodes.values().stream()
         .map(to -> new Option(from, to, crowding(request.rules(), others, to) - before));
   }
 
-  private long crowding(PlacementRules rules, List<NodeId> others, Candidate node) {
+  private long crowding(PlacementRules rules, List<Neighbour> others, Candidate node) {
     String domain = rules.domain(node.node());
     long crowding = 0;
-    for (NodeId other : others) {
-      if (other.equals(node.id())) {
-        crowding += SHARED_NODE;
-      } else if (nodes.containsKey(other) && rules.domain(nodes.get(other).node()).equals(domain)) {
+    for (Neighbour other : others) {
+      boolean sameNode = other.node().equals(node.id());
+      if (other.relation() == Relation.SAME_MEMBER) {
+        crowding += sameNode ? 0 : SPLIT_MEMBER;
+      } else if (sameNode) {
+        crowding += other.relation() == Relation.PEER ? SHARED_NODE : SHARED_WITH_POOL;
+      } else if (other.relation() == Relation.PEER
+          && nodes.containsKey(other.node())
+          && rules.domain(nodes.get(other.node()).node()).equals(domain)) {
         crowding++;
       }
     }
@@ -234,6 +261,7 @@ public final class MovePlanner {
   /** Two members whose pods share a node part all the same. */
   private boolean isUsedBesideSibling(VolumeRecord volume, NodeId node) {
     return siblings.apply(volume).stream()
+        .filter(it -> MemberGroup.relation(volume.spec(), it.spec()) == Relation.PEER)
         .anyMatch(it -> it.usedBy(node) && it.membership().memberOn(node).isPresent());
   }
 

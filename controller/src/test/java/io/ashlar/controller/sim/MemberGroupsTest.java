@@ -5,18 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.MemberGroup;
+import io.ashlar.internal.labels.ClaimMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three members with one replica each, on three nodes. */
+/** Three members whose volumes have one replica, on three nodes. */
 final class MemberGroupsTest {
+  private static final String CRUNCHY = "postgres-operator.crunchydata.com/";
+
   private ClusterRun run;
   private World world;
   private List<ModelNode> nodes;
@@ -86,6 +91,99 @@ final class MemberGroupsTest {
       homes.add(claim.volume.replicas.getFirst().node);
     }
     assertThat(homes).doesNotHaveDuplicates().element(1).isSameAs(crowded);
+  }
+
+  /** The claims of one of three members, with the labels that its operator gives them. */
+  private static Map<String, Map<String, String>> claimsOf(String operator, int member) {
+    return switch (operator) {
+      case "CloudNativePG" -> {
+        String instance = "pg-" + member;
+        var labels = Map.of("cnpg.io/cluster", "pg", "cnpg.io/instanceName", instance);
+        yield Map.of(instance, labels, instance + "-wal", labels);
+      }
+      case "Percona" -> {
+        String instance = "pg-instance1-" + List.of("4xkz", "bq7w", "m2fd").get(member);
+        var labels = Map.of(CRUNCHY + "cluster", "pg", CRUNCHY + "instance", instance);
+        yield Map.of(instance + "-pgdata", labels, instance + "-pgwal", labels);
+      }
+      case "Strimzi" -> kafkaNode("brokers", member);
+      default -> kafkaNode("zone" + member, member);
+    };
+  }
+
+  private static Map<String, Map<String, String>> kafkaNode(String pool, int id) {
+    var labels =
+        Map.of(
+            "strimzi.io/kind", "Kafka", "strimzi.io/name", "k-kafka", "strimzi.io/pool-name", pool);
+    String pod = "k-%s-%d".formatted(pool, id);
+    return Map.of("data-0-" + pod, labels, "data-1-" + pod, labels);
+  }
+
+  private void startThreeNodes() {
+    run = new ClusterRun(1, Preset.PLACEMENT);
+    world = run.world;
+    for (int index = 0; index < 3; index++) {
+      world.addNode("zone", 100L << 30);
+    }
+    nodes = List.copyOf(world.nodes.values());
+    run.timeline.runUntilCalm();
+  }
+
+  private List<ModelClaim> create(Map<String, Map<String, String>> claims) {
+    List<ModelClaim> created = new ArrayList<>();
+    for (String name : new TreeSet<>(claims.keySet())) {
+      world.kubernetes.claimMetadata.put(
+          name, new ClaimMetadata(claims.get(name), Map.of(), "ashlar", "", "{}", 0));
+      ModelClaim claim = new ModelClaim(world, name, 1L << 30, 0, "soft");
+      claim.named = true;
+      world.claims.add(claim);
+      run.timeline.note("user_creates", name);
+      assertThat(run.timeline.runUntil(Duration.ofMinutes(1), () -> claim.volume != null)).isTrue();
+      created.add(claim);
+    }
+    return created;
+  }
+
+  private static ModelNode homeOf(List<ModelClaim> member) {
+    List<ModelNode> homes =
+        member.stream().map(it -> it.volume.replicas.getFirst().node).distinct().toList();
+    assertThat(homes).as("the nodes of member " + member.getFirst().name).hasSize(1);
+    return homes.getFirst();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CloudNativePG", "Percona", "Strimzi", "Strimzi with a pool each"})
+  void anOperatorsMembersAreApartAndTheirVolumesTogether(String operator) {
+    startThreeNodes();
+    List<List<ModelClaim>> members =
+        Stream.of(0, 1, 2).map(member -> create(claimsOf(operator, member))).toList();
+    assertThat(members).map(MemberGroupsTest::homeOf).doesNotHaveDuplicates();
+    assertThat(codesOf(members.getFirst().getFirst())).doesNotContain("MembersShareNode");
+
+    for (ModelNode node : nodes) {
+      ModelClaim moved = drain(node);
+      members.forEach(MemberGroupsTest::homeOf);
+      assertThat(codesOf(moved).contains("MembersShareNode"))
+          .isEqualTo(!operator.endsWith("a pool each"));
+      world.kubernetes.evicting.remove(node.id);
+      world.kubernetes.cordoned.remove(node.id);
+      run.timeline.note("uncordons", node);
+      run.timeline.runUntilCalm();
+      assertThat(members).map(MemberGroupsTest::homeOf).doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void brokersMayShareNodesWithControllersButNotWithEachOther() {
+    startThreeNodes();
+    for (String pool : List.of("controllers", "brokers")) {
+      int first = pool.equals("brokers") ? 3 : 0;
+      List<List<ModelClaim>> members =
+          Stream.of(0, 1, 2).map(id -> create(kafkaNode(pool, first + id))).toList();
+      run.timeline.runUntilCalm();
+      assertThat(members).map(MemberGroupsTest::homeOf).doesNotHaveDuplicates();
+      assertThat(codesOf(members.getFirst().getFirst())).doesNotContain("MembersShareNode");
+    }
   }
 
   @Test

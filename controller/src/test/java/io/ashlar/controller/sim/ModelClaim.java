@@ -36,6 +36,15 @@ final class ModelClaim {
   /** Whether it is a member of the cluster's one application that replicates itself. */
   boolean member;
 
+  /** Whether the provisioner passes its name, by which the controller reads its labels. */
+  boolean named;
+
+  /** Whether a Job owns its pod, and replaces it only once it is both deleted and failed. */
+  boolean job;
+
+  /** The node of the Job's pod while that is deleted, but not failed yet. */
+  ModelNode terminatingOn;
+
   /** Null until it is provisioned. */
   Truth volume;
 
@@ -117,13 +126,7 @@ final class ModelClaim {
                   .controllers
                   .any()
                   .client()
-                  .create(
-                      name,
-                      sizeBytes,
-                      replicas,
-                      failureMode,
-                      keepDeleted,
-                      member ? Map.of("ashlar.io/member-group", "zk") : Map.of()));
+                  .create(name, sizeBytes, replicas, failureMode, keepDeleted, parameters()));
       volume.growthBytes = (long) (sizeBytes * world.random.nextDouble());
       world.count("claims");
     } catch (RefusedException refused) {
@@ -135,6 +138,13 @@ final class ModelClaim {
       }
       world.claims.remove(this);
     }
+  }
+
+  private Map<String, String> parameters() {
+    if (named) {
+      return Map.of("csi.storage.k8s.io/pvc/namespace", "sim", "csi.storage.k8s.io/pvc/name", name);
+    }
+    return member ? Map.of("ashlar.io/member-group", "zk") : Map.of();
   }
 
   private void change() {
@@ -152,6 +162,10 @@ final class ModelClaim {
   private void stepPod() {
     if (restored) {
       detachRestoredAttachment();
+    }
+    if (terminatingOn != null && (terminatingOn != podNode || terminatingOn.up)) {
+      podNode = terminatingOn == podNode ? null : podNode; // a live kubelet ends the pod
+      terminatingOn = null;
     }
     if (!wantsPod || deleted) {
       podNode = null;

@@ -4,17 +4,20 @@ import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.MemberGroup;
+import io.ashlar.controller.state.internal.MemberGroup.Relation;
 import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.internal.labels.NodeLabel;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The other members of a volume's {@link MemberGroup}, from the cache. */
+/** The other volumes of a volume's {@link MemberGroup}, from the cache. */
 public record Siblings(CachedRecords<VolumeRecord> volumes) {
   public List<VolumeRecord> of(VolumeRecord volume) {
     Optional<String> group = MemberGroup.of(volume);
@@ -28,27 +31,54 @@ public record Siblings(CachedRecords<VolumeRecord> volumes) {
   }
 
   /**
-   * The request for a member's only replica, if it is to avoid the nodes and domains of the others.
-   * Empty if there are none.
+   * The requests for a member's only replica, strictest first: apart from all other members, apart
+   * from its peers, and anywhere. Each prefers the nodes of the member's other volumes. Empty if it
+   * has no siblings.
    */
-  public Optional<PlacementRequest> apart(VolumeSpec spec, PlacementRequest request) {
-    Set<NodeId> taken = new HashSet<>();
-    for (Versioned<VolumeRecord> other :
-        MemberGroup.of(spec).map(volumes::withTerm).orElse(List.of())) {
-      if (!other.value().spec().name().equals(spec.name())) {
-        other.value().replicas().forEach(it -> taken.add(it.node()));
-      }
-    }
-    if (taken.isEmpty()) {
-      return Optional.empty();
-    }
-    taken.addAll(request.holders());
+  public List<PlacementRequest> requests(VolumeSpec spec, PlacementRequest request) {
     // Only the pod's own node outranks another domain.
     Map<String, String> local =
         request.preferred().isEmpty() ? Map.of() : request.preferred().getFirst();
-    return Optional.of(
-        new PlacementRequest(
-            1, request.sizeBytes(), taken, request.excluded(), List.of(local), request.rules()));
+    List<Map<String, String>> preferred = new ArrayList<>();
+    Set<NodeId> peers = new HashSet<>(request.holders());
+    Set<NodeId> all = new HashSet<>(request.holders());
+    for (Versioned<VolumeRecord> sibling :
+        MemberGroup.of(spec).map(volumes::withTerm).orElse(List.of())) {
+      VolumeSpec other = sibling.value().spec();
+      if (other.name().equals(spec.name())) {
+        continue;
+      }
+      Relation relation = MemberGroup.relation(spec, other);
+      for (Member replica : sibling.value().replicas()) {
+        NodeId node = replica.node();
+        if (relation == Relation.SAME_MEMBER) {
+          preferred.add(Map.of(PlacementRequest.NODE, node.value()));
+        } else if (relation == Relation.PEER) {
+          peers.add(node);
+          all.add(node);
+        } else if (!isNode(local, node)) {
+          all.add(node);
+        }
+      }
+    }
+    if (preferred.isEmpty() && all.equals(request.holders())) {
+      return List.of();
+    }
+    // Once a member's first volume has its node, only a peer keeps the others from there.
+    List<Set<NodeId>> avoided =
+        preferred.isEmpty() ? List.of(all, peers) : List.of(peers, request.holders());
+    preferred.add(local);
+    return avoided.stream()
+        .distinct()
+        .map(
+            nodes ->
+                new PlacementRequest(
+                    1, request.sizeBytes(), nodes, request.excluded(), preferred, request.rules()))
+        .toList();
+  }
+
+  private static boolean isNode(Map<String, String> segments, NodeId node) {
+    return NodeLabel.of(node.value()).equals(segments.get(PlacementRequest.NODE));
   }
 
   /** Once for each replica, also for one that is being moved there. */

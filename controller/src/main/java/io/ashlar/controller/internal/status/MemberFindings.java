@@ -2,6 +2,7 @@ package io.ashlar.controller.internal.status;
 
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.MemberGroup;
+import io.ashlar.controller.state.internal.MemberGroup.Relation;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.util.ArrayList;
@@ -18,24 +19,43 @@ final class MemberFindings {
   private MemberFindings() {}
 
   static List<Finding> of(List<VolumeRecord> records, Function<VolumeRecord, String> name) {
-    Map<Site, List<Finding.Subject>> members = new LinkedHashMap<>();
+    Map<Site, List<VolumeRecord>> sites = new LinkedHashMap<>();
     for (VolumeRecord volume : records) {
       Optional<String> group = MemberGroup.of(volume);
       List<NodeId> nodes =
           volume.replicas().stream().filter(Member::inSync).map(Member::node).distinct().toList();
       if (group.isPresent() && nodes.size() == 1) {
-        members
+        sites
             .computeIfAbsent(new Site(group.get(), nodes.getFirst()), _ -> new ArrayList<>())
-            .add(new Finding.Subject(volume.id().value(), name.apply(volume)));
+            .add(volume);
       }
     }
-    return members.entrySet().stream()
-        .filter(site -> site.getValue().size() > 1)
-        .map(site -> finding(site.getKey().node(), site.getValue()))
-        .toList();
+    List<Finding> findings = new ArrayList<>();
+    sites.forEach(
+        (site, volumes) -> {
+          List<VolumeRecord> crowded =
+              volumes.stream().filter(it -> hasAmong(volumes, it, Relation.PEER)).toList();
+          if (!crowded.isEmpty()) {
+            findings.add(finding(site.node(), crowded, name));
+          }
+        });
+    return findings;
   }
 
-  private static Finding finding(NodeId node, List<Finding.Subject> members) {
+  private static boolean hasAmong(List<VolumeRecord> others, VolumeRecord volume, Relation wanted) {
+    return others.stream()
+        .filter(it -> !it.id().equals(volume.id()))
+        .anyMatch(it -> MemberGroup.relation(volume.spec(), it.spec()) == wanted);
+  }
+
+  private static Finding finding(
+      NodeId node, List<VolumeRecord> volumes, Function<VolumeRecord, String> name) {
+    List<VolumeRecord> members = new ArrayList<>();
+    for (VolumeRecord volume : volumes) {
+      if (!hasAmong(members, volume, Relation.SAME_MEMBER)) {
+        members.add(volume);
+      }
+    }
     return new Finding(
         Finding.Severity.WARNING,
         FindingCode.MEMBERS_SHARE_NODE,
@@ -45,7 +65,7 @@ final class MemberFindings {
             + " space. If there is none, add one. If they are not members of one application,"
             + " label their claims ashlar.io/member-group=none.",
         "ashlar node list",
-        members,
-        members.size());
+        volumes.stream().map(it -> new Finding.Subject(it.id().value(), name.apply(it))).toList(),
+        volumes.size());
   }
 }

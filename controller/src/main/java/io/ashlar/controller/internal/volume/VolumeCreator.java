@@ -209,11 +209,14 @@ final class VolumeCreator {
     PlacementRequest request = placementRequest(spec, source, preferred);
     if (source.isEmpty()) {
       Function<PlacementRequest, Placement.Plan> planner = seeded ? space::planFill : cluster::plan;
-      Optional<Placement.Plan> apart =
-          new Siblings(cluster.volumes().cached()).apart(spec, request).map(planner);
-      return apart.isPresent() && !apart.get().chosen().isEmpty()
-          ? apart.get()
-          : planner.apply(request);
+      for (PlacementRequest apart :
+          new Siblings(cluster.volumes().cached()).requests(spec, request)) {
+        Placement.Plan plan = planner.apply(apart);
+        if (!plan.chosen().isEmpty()) {
+          return plan;
+        }
+      }
+      return planner.apply(request);
     }
     VolumeRecord from = source.get().volume();
     boolean direct = source.get().info().hidden();

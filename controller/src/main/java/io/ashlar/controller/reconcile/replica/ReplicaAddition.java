@@ -93,11 +93,11 @@ public final class ReplicaAddition {
   /** A member shares a node with another only if it fits nowhere else. */
   private PlacementRequest apartFromSiblings(VolumeRecord record, Set<NodeId> avoided) {
     PlacementRequest anywhere = request(record, avoided);
-    Optional<PlacementRequest> apart =
-        new Siblings(cluster.volumes().cached()).apart(record.spec(), anywhere);
-    if (apart.isPresent()
-        && !cluster.space().planReplicas(record, apart.get()).chosen().isEmpty()) {
-      return apart.get();
+    for (PlacementRequest apart :
+        new Siblings(cluster.volumes().cached()).requests(record.spec(), anywhere)) {
+      if (!cluster.space().planReplicas(record, apart).chosen().isEmpty()) {
+        return apart;
+      }
     }
     return anywhere;
   }
