@@ -56,6 +56,15 @@ pods:
         key in ["ashlar.io/post-snapshot-due", "pod-template-generation"] ||
         object.metadata.?labels[?key] == oldObject.metadata.?labels[?key]))
       message: the Ashlar controller may change only its own labels of a pod
+pod-status:
+  rules:
+    - {apiGroups: [""], resources: [pods/status], operations: [UPDATE]}
+  unchanged: [metadata.labels, metadata.annotations, metadata.finalizers, status.podIPs, status.containerStatuses]
+  validations:
+    - expression: >-
+        has(oldObject.metadata.deletionTimestamp) && object.status.phase == "Failed" &&
+        oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))
+      message: the Ashlar controller may only fail a deleted pod that uses a claim
 nodes:
   rules:
     - {apiGroups: [""], resources: [nodes, nodes/status], operations: [UPDATE]}

@@ -68,7 +68,7 @@ rules:
     resources: [nodes]
     verbs: [patch]
   {{- if include "ashlar.enabled" .Values.podFailover }}
-  # Pod failover: reads node Leases, deletes pods and their attachments, and clears volumesInUse.
+  # Pod failover: reads node Leases, deletes pods and their attachments, clears volumesInUse, and fails the pod that a Job holds.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get]
@@ -79,7 +79,7 @@ rules:
     resources: [volumeattachments]
     verbs: [delete]
   - apiGroups: [""]
-    resources: [nodes/status]
+    resources: [nodes/status, pods/status]
     verbs: [patch]
   {{- end }}
   {{- if (.Values.pool.claimTemplate).storageClassName }}

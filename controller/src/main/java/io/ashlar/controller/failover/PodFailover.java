@@ -208,7 +208,7 @@ public final class PodFailover {
         pod,
         Events.warning(
             "VolumeFailedOver",
-            "Node %s is %s: fenced it and deleted pod %s, which restarts on another node",
+            "Node %s is %s: fenced it and deleted pod %s, so that its owner can replace it",
             node,
             loss == NodeLoss.CUT_OFF ? "cut off from its replicas" : "lost",
             pod));

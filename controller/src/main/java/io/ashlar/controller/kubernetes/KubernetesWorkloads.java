@@ -11,8 +11,12 @@ import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.api.model.AttachedVolume;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.PodResource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -62,6 +66,38 @@ final class KubernetesWorkloads implements Workloads {
         pod.name(),
         pod.uid(),
         new DeleteOptionsBuilder().withGracePeriodSeconds(0L));
+    failIfHeld(pod);
+  }
+
+  /**
+   * A Job's finalizer holds a deleted pod. With a pod failure policy, or the replacement policy
+   * Failed, the Job waits for a terminal phase, which the lost kubelet cannot report. This follows
+   * the deletion, because a failed pod is no longer listed: an interrupted call would not be
+   * repeated.
+   */
+  private void failIfHeld(Workload deleted) {
+    PodResource resource = client.pods().inNamespace(deleted.namespace()).withName(deleted.name());
+    Pod pod = resource.get();
+    if (pod == null
+        || !pod.getMetadata().getUid().equals(deleted.uid())
+        || Pods.hasTerminated(pod)) {
+      return;
+    }
+    // The UID makes the API server refuse the patch for a successor of the same name.
+    String patch =
+        """
+        {"metadata": {"uid": "%s"}, "status": {"phase": "Failed", "conditions": [{
+          "type": "DisruptionTarget", "status": "True", "reason": "DeletionByAshlar",
+          "message": "Ashlar fenced the pod's volumes on its lost node", "lastTransitionTime": "%s"}]}}
+        """
+            .formatted(deleted.uid(), pod.getMetadata().getDeletionTimestamp());
+    try {
+      resource.subresource("status").patch(PatchContext.of(PatchType.STRATEGIC_MERGE), patch);
+    } catch (KubernetesClientException failed) {
+      if (failed.getCode() != HTTP_NOT_FOUND) {
+        throw failed;
+      }
+    }
   }
 
   /** By uid, which the client's DSL cannot express: a StatefulSet reuses the name. */

@@ -12,7 +12,10 @@ public interface Workloads {
   /** Deletes a pod with its grace period. */
   void restart(Workload pod);
 
-  /** Deletes a pod without waiting for its node. Its volumes must be fenced. */
+  /**
+   * Deletes a pod without waiting for its node, and marks it as failed if its owner holds on to it.
+   * Its volumes must be fenced. After an error, the pod may still be listed, as terminating.
+   */
   void forceDelete(Workload pod);
 
   /** The volumes that the orchestrator believes to be attached to a node. */

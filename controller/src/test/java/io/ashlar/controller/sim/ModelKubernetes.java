@@ -181,18 +181,31 @@ final class ModelKubernetes
                     true,
                     false,
                     fencing,
-                    false))
+                    claim.terminatingOn == claim.podNode))
         .toList();
   }
 
   @Override
   public void restart(Workload pod) {
-    forceDelete(pod);
+    request();
+    end(pod);
   }
 
+  /** A Job's pod takes two requests, and the second is lost at the first attempt. */
   @Override
   public void forceDelete(Workload pod) {
     request();
+    for (ModelClaim claim : world.claims) {
+      if (claim.job && claim.name.equals(pod.name()) && !pod.terminating()) {
+        claim.terminatingOn = claim.podNode;
+        world.count("job_pods_held");
+        throw new ClusterStore.StoreException("the API server does not respond", null);
+      }
+    }
+    end(pod);
+  }
+
+  private void end(Workload pod) {
     launchers.stream().filter(it -> it.workload().equals(pod)).forEach(ModelLauncher::forceDelete);
     world.claims.stream()
         .filter(claim -> claim.name.equals(pod.name()))

@@ -37,6 +37,7 @@ final class Users {
             world.pick(List.of(0, 1, 1, 1, 2)),
             world.pick(List.of("soft", "soft", "hard", "alwayson")));
     claim.wantsPod = true;
+    claim.job = count % 4 == 2;
     claim.member = withMembers && count % 2 == 1;
     claim.replicas = claim.member ? 0 : claim.replicas;
     claim.keepDeleted =

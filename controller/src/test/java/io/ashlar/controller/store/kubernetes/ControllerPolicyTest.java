@@ -173,6 +173,27 @@ final class ControllerPolicyTest {
   }
 
   @Test
+  void aPodThatAFinalizerHoldsFailsAsDisrupted() {
+    chart.create(
+        "default",
+        """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: held, finalizers: [batch.kubernetes.io/job-tracking]}
+        spec: {nodeName: gone, containers: [{name: app, image: app}], volumes: [{name: data, persistentVolumeClaim: {claimName: ours}}]}
+        """);
+    var workloads = adapters.ports().workloads();
+
+    workloads.forceDelete(workloads.on(new NodeId("gone")).getFirst());
+
+    var status = chart.admin.pods().inNamespace("default").withName("held").get().getStatus();
+    assertThat(status.getPhase()).isEqualTo("Failed");
+    assertThat(status.getConditions())
+        .anyMatch(it -> it.getType().equals("DisruptionTarget") && it.getStatus().equals("True"));
+    assertThat(workloads.on(new NodeId("gone"))).isEmpty();
+  }
+
+  @Test
   void controllersThatShareANodeSpreadOnceAnotherIsSteady() throws IOException {
     AtomicLong nanos = new AtomicLong();
     ControllerSpread spread =
