@@ -73,12 +73,17 @@ ingress:
 # The sidecars of Kubernetes CSI, beside each controller.
 sidecars:
   pullPolicy: IfNotPresent
-  provisioner: {image: "registry.k8s.io/sig-storage/csi-provisioner:v6.3.0"}
-  attacher: {image: "registry.k8s.io/sig-storage/csi-attacher:v4.12.0"}
-  resizer: {image: "registry.k8s.io/sig-storage/csi-resizer:v2.2.0"}
+  provisioner:
+    image: registry.k8s.io/sig-storage/csi-provisioner:v6.4.1
+  attacher:
+    image: registry.k8s.io/sig-storage/csi-attacher:v4.13.1
+  resizer:
+    image: registry.k8s.io/sig-storage/csi-resizer:v2.3.1
   # Users' snapshots. Their kinds, snapshot.storage.k8s.io, and the snapshot-controller are the cluster's own business: auto
   # has the sidecar where these kinds are there when the chart is installed or upgraded; or true, false.
-  snapshotter: {enabled: auto, image: "registry.k8s.io/sig-storage/csi-snapshotter:v8.6.0"}
+  snapshotter:
+    enabled: auto
+    image: registry.k8s.io/sig-storage/csi-snapshotter:v8.7.1
   # Changed block tracking for backup tools (docs/reference/backup-tools.md). Needs the SnapshotMetadataService CRD.
   snapshotMetadata:
     enabled: false
