@@ -1408,7 +1408,7 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [patch]
-  # Pod failover: reads node Leases, deletes pods and their attachments, and clears volumesInUse.
+  # Pod failover: reads node Leases, deletes pods and their attachments, clears volumesInUse, and fails the pod that a Job holds.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get]
@@ -1419,7 +1419,7 @@ rules:
     resources: [volumeattachments]
     verbs: [delete]
   - apiGroups: [""]
-    resources: [nodes/status]
+    resources: [nodes/status, pods/status]
     verbs: [patch]
   # Publishes the webhook's certificate authority.
   - apiGroups: [admissionregistration.k8s.io]
@@ -2330,7 +2330,7 @@ spec:
             # Has the socket that "ashlar volume" and the like ask on.
             - {name: state, mountPath: /var/lib/ashlar/controller}
         - name: csi-provisioner
-          image: registry.k8s.io/sig-storage/csi-provisioner:v6.3.0
+          image: registry.k8s.io/sig-storage/csi-provisioner:v6.4.1
           imagePullPolicy: IfNotPresent
           args:
             - --csi-address=/csi/csi.sock
@@ -2364,7 +2364,7 @@ spec:
           volumeMounts:
             - {name: csi, mountPath: /csi}
         - name: csi-attacher
-          image: registry.k8s.io/sig-storage/csi-attacher:v4.12.0
+          image: registry.k8s.io/sig-storage/csi-attacher:v4.13.1
           imagePullPolicy: IfNotPresent
           args:
             - --csi-address=/csi/csi.sock
@@ -2392,7 +2392,7 @@ spec:
           volumeMounts:
             - {name: csi, mountPath: /csi}
         - name: csi-resizer
-          image: registry.k8s.io/sig-storage/csi-resizer:v2.2.0
+          image: registry.k8s.io/sig-storage/csi-resizer:v2.3.1
           imagePullPolicy: IfNotPresent
           args:
             - --csi-address=/csi/csi.sock
@@ -2669,6 +2669,41 @@ spec:
       message: the Ashlar controller may not change status.daemonEndpoints
     - expression: request.operation != "UPDATE" || object.?status.?volumesAttached == oldObject.?status.?volumesAttached
       message: the Ashlar controller may not change status.volumesAttached
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-controller-pod-status
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.8.0
+    ashlar.io/supported-feature-level: "8"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {"apiGroups":[""],"apiVersions":["*"],"operations":["UPDATE"],"resources":["pods/status"]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: subject, expression: "oldObject == null ? object : oldObject"}
+  validations:
+    - expression: 'has(oldObject.metadata.deletionTimestamp) && object.status.phase == "Failed" && oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))'
+      message: the Ashlar controller may only fail a deleted pod that uses a claim
+    - expression: request.operation != "UPDATE" || object.?metadata.?labels == oldObject.?metadata.?labels
+      message: the Ashlar controller may not change metadata.labels
+    - expression: request.operation != "UPDATE" || object.?metadata.?annotations == oldObject.?metadata.?annotations
+      message: the Ashlar controller may not change metadata.annotations
+    - expression: request.operation != "UPDATE" || object.?metadata.?finalizers == oldObject.?metadata.?finalizers
+      message: the Ashlar controller may not change metadata.finalizers
+    - expression: request.operation != "UPDATE" || object.?status.?podIPs == oldObject.?status.?podIPs
+      message: the Ashlar controller may not change status.podIPs
+    - expression: request.operation != "UPDATE" || object.?status.?containerStatuses == oldObject.?status.?containerStatuses
+      message: the Ashlar controller may not change status.containerStatuses
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -3151,6 +3186,21 @@ metadata:
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-nodes
+  validationActions: [Deny]
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-controller-pod-status
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.8.0
+    ashlar.io/supported-feature-level: "8"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  policyName: ashlar-controller-pod-status
   validationActions: [Deny]
 ---
 # Source: ashlar/templates/controller-policy.yaml

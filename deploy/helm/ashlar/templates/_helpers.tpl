@@ -19,6 +19,21 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
+{{- /* Whether the next rollout starts each node's new pod beside the old one: "true" or "false". */}}
+{{- define "ashlar.surges" -}}
+{{- $overlap := toString (.Values.node.overlapUpgrades | default false) }}
+{{- $surges := eq $overlap "always" }}
+{{- if ne $overlap "false" }}
+{{- /* Only pods that have the value can hand over, and stay ready while their successor waits for a resync. */}}
+{{- with lookup "apps/v1" "DaemonSet" .Release.Namespace "ashlar-node" }}
+{{- $finished := eq (int .status.updatedNumberScheduled) (int .status.desiredNumberScheduled) }}
+{{- $surging := ne (toString (dig "updateStrategy" "rollingUpdate" "maxSurge" 0 .spec)) "0" }}
+{{- $surges = and (contains "ASHLAR_TAKE_OVER" (toJson .spec.template)) (or $finished $surging) }}
+{{- end }}
+{{- end }}
+{{- $surges }}
+{{- end }}
+
 {{- define "ashlar.image" -}}
 image: {{ .Values.image.name }}
 {{- /* ashlar.io names images that were loaded into the nodes. The domain is not the project's. */}}

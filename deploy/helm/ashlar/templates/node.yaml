@@ -1,16 +1,7 @@
-{{- $overlap := toString (.Values.node.overlapUpgrades | default false) }}
-{{- $overlaps := ne $overlap "false" }}
-{{- $surges := eq $overlap "always" }}
-{{- if $overlaps }}
-{{- if or .Values.node.registrar.enabled .Values.node.livenessProbe.enabled }}
+{{- $overlaps := ne (toString (.Values.node.overlapUpgrades | default false)) "false" }}
+{{- $surges := eq (include "ashlar.surges" .) "true" }}
+{{- if and $overlaps (or .Values.node.registrar.enabled .Values.node.livenessProbe.enabled) }}
 {{- fail "node.overlapUpgrades needs node.registrar.enabled=false and node.livenessProbe.enabled=false: two of each would collide." }}
-{{- end }}
-{{- /* Only pods that have the value can hand over, and stay ready while their successor waits for a resync. */}}
-{{- with lookup "apps/v1" "DaemonSet" .Release.Namespace "ashlar-node" }}
-{{- $finished := eq (int .status.updatedNumberScheduled) (int .status.desiredNumberScheduled) }}
-{{- $surging := ne (toString (dig "updateStrategy" "rollingUpdate" "maxSurge" 0 .spec)) "0" }}
-{{- $surges = and (contains "ASHLAR_TAKE_OVER" (toJson .spec.template)) (or $finished $surging) }}
-{{- end }}
 {{- end }}
 {{- $http := ternary (toString .Values.node.httpPort) "http" $overlaps -}}
 # May do nothing in the API: its token only proves to the controllers which node it is on.
