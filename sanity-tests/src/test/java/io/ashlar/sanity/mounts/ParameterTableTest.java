@@ -50,7 +50,7 @@ final class ParameterTableTest extends VolumeScenario {
   private static final Map<String, String> KEY = Map.of("encryption-key", "A".repeat(43) + "=");
   private static final Pattern ADVICE = Pattern.compile("set (ashlar.io/[a-z-]+)=(\\w+)");
 
-  private enum Source {
+  enum Source {
     NONE,
     VOLUME,
     SNAPSHOT,
@@ -58,7 +58,7 @@ final class ParameterTableTest extends VolumeScenario {
     RESTORE_FROM
   }
 
-  private record Content(String type, long mebibytes, String sectorSize, boolean encrypted) {
+  record Content(String type, long mebibytes, String sectorSize, boolean encrypted) {
     boolean isBlock() {
       return type.equals(CsiVolume.BLOCK);
     }
