@@ -21,12 +21,14 @@ import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -339,12 +341,28 @@ final class ProtectionTest {
                         "dd if=/dev/urandom of=%s bs=1M count=%d iflag=fullblock oflag=direct",
                         waiting.target(NODE), mebibytes));
     west.awaitFindings("OutOfSpace");
-    Thread.sleep(5000); // until the pool's reports show no growth
+    awaitNoGrowth(west);
 
     old.delete();
     writer.get();
     assertThat(west.get("/events").findValuesAsText("reason")).contains("TrashPurged");
     unmountAndDetach(waiting, NODE);
     waiting.delete();
+  }
+
+  /** The controller measures growth over 1.5 seconds, so its rate is zero after two such spans. */
+  private static void awaitNoGrowth(Site site) {
+    AtomicLong lowest = new AtomicLong(Long.MAX_VALUE);
+    AtomicLong fellAt = new AtomicLong();
+    await(
+        "the pool's free space has stopped falling",
+        () -> {
+          long free = site.get("/status").path("capacity").path("freeBytes").asLong() / Site.MIB;
+          if (free < lowest.get()) {
+            lowest.set(free);
+            fellAt.set(System.nanoTime());
+          }
+          return System.nanoTime() - fellAt.get() > Duration.ofSeconds(3).toNanos();
+        });
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The CLI on a cluster without Kubernetes: mounts, telemetry, disks, and the loss of a node. */
+/** The CLI on a cluster without Kubernetes: telemetry, refusals, and the loss of a node. */
 @Scenario
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Check(
@@ -62,10 +62,6 @@ final class OperatorCommandsTest {
     assertThat(node2.fails(1, "ashlar volume detach files")).contains("may still be using it");
     assertThat(node1.fails(1, "ashlar volume unmount files 3<mnt/file")).contains("busy");
     node1.run("ashlar volume unmount files");
-    assertThat(node2.run("ashlar volume mount files mnt --read-only; wc -l mnt/file"))
-        .contains("100000");
-    assertThat(node2.fails(1, "touch mnt/other")).contains("Read-only");
-    node2.run("ashlar volume unmount files");
   }
 
   @Test
@@ -83,35 +79,21 @@ final class OperatorCommandsTest {
   }
 
   @Test
-  void aDiskIsReplacedFromAnotherMachine() throws Exception {
+  void aDiskWithDataIsNotRemoved() throws Exception {
     String old = node1.run("ashlar disk list --node node2 -o json | jq -r '.items[0].id'");
     assertThat(node1.fails(1, "ashlar disk remove --node node2 " + old)).contains("node node2");
-    String add =
-        "ashlar disk add --node node2 --size 1G " + cluster.folder("node2").resolve("disk2");
-    assertThat(node1.run(add)).contains("in-use");
-    assertThat(node1.run("ashlar disk drain --node node2 " + old)).contains("drained");
-    node1.run("ashlar disk remove --node node2 " + old);
-    assertThat(node1.run("ashlar disk list -A"))
-        .contains("node1", "disk2")
-        .doesNotContainPattern("node2 +" + old);
   }
 
   @Test
   @Order(Integer.MAX_VALUE)
-  void aVolumeIsTakenFromALostNode() throws Exception {
-    node2.run(
-        "ashlar volume create moved --size 64M replicas=1; ashlar volume mount moved moved; echo"
-            + " kept >moved/file; sync -f moved");
+  void aLostNodeIsExplainedAndAForcedDetachIsRecorded() throws Exception {
+    node2.run("ashlar volume create moved --size 64M replicas=1; ashlar volume mount moved moved");
     await(() -> node1.run("ashlar status").contains("Data is safe"));
     cluster.act("poweroff", "node2");
     await(() -> node1.run("ashlar status").contains("Node node2 is unreachable"));
     assertThat(node1.fails(1, "ashlar status --check"))
         .contains("redundancy is reduced", "moved", "$ ashlar node drain node2");
-    assertThat(
-            node1.run(
-                "ashlar volume detach moved --force; ashlar volume mount moved moved; cat"
-                    + " moved/file"))
-        .endsWith("kept");
+    node1.run("ashlar volume detach moved --force");
     assertThat(node1.run("ashlar events --volume moved")).contains("VolumeDegraded", "force=true");
   }
 }

@@ -395,14 +395,13 @@ final class TourTest {
   @Visits(DISKS)
   void aDiskIsReplacedUnderAMountedVolume() throws Exception {
     String old = tour.fetch("/disks?node=node3").path("items").path(0).path("id").asText();
-    sh(
-        """
-        ashlar disk add --node node3 %s/state/disk2 --size 2G
-        ashlar disk drain --node node3 %2$s
-        ashlar disk remove --node node3 %2$s
-        """,
-        tour.folder("node3"), old);
-    assertThat(sh("ashlar disk list --node node3")).contains("disk2").doesNotContain(old);
+    assertThat(sh("ashlar disk add --node node3 %s/state/disk2 --size 2G", tour.folder("node3")))
+        .contains("in-use");
+    assertThat(sh("ashlar disk drain --node node3 %s", old)).contains("drained");
+    sh("ashlar disk remove --node node3 %s", old);
+    assertThat(sh("ashlar disk list -A"))
+        .contains("node1", "disk2")
+        .doesNotContainPattern("node3 +" + old);
     assertThat(sh("ashlar volume verify shop")).contains("identical");
   }
 
