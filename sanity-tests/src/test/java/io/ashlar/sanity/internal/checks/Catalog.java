@@ -22,7 +22,7 @@ import javax.tools.ToolProvider;
 
 /**
  * Reads the {@link Check} annotations from the sources, with the compiler's front end. So selecting
- * checks needs no build, and the build can run beside them.
+ * checks needs no build.
  */
 final class Catalog {
   private static final String SOURCES = "sanity-tests/src/test/java";

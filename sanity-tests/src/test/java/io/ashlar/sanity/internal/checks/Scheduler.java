@@ -15,9 +15,8 @@ import java.util.Map;
 final class Scheduler {
   private static final int CLUSTERS_AT_ONCE = 2;
 
-  /** In the order in which they start. The build follows the first. */
+  /** In the order in which they start, after the build. */
   enum Stage {
-    BESIDE_BUILD,
     STATIC,
     /** After the static checks, whose Maven run rewrites the class paths that packaging changed. */
     BESIDE_TESTS,
@@ -31,7 +30,7 @@ final class Scheduler {
       boolean background =
           check.shares(Sharing.BACKGROUND) && !(check.isIn(Tier.SHORT) && counts == Counts.SMALL);
       if (check.needs(Need.SOURCES)) {
-        return background ? BESIDE_BUILD : STATIC;
+        return STATIC;
       }
       if (check.needs(Need.CLASSES)) {
         return background ? BESIDE_TESTS : MODULE_TESTS;
@@ -69,6 +68,24 @@ final class Scheduler {
     jobs = new Jobs(workspace, options.mode() == Mode.DEFAULT);
   }
 
+  /** Without the build. Checks that share the machine run side by side. */
+  static long estimateSeconds(Map<Definition, Counts> checks, History history) {
+    long alone = 0;
+    long shared = 0;
+    long longestSharedRun = 0;
+    for (Map.Entry<Definition, Counts> entry : checks.entrySet()) {
+      Definition check = entry.getKey();
+      long seconds = history.seconds(check, entry.getValue());
+      if (Stage.of(check, entry.getValue(), history) == Stage.SHARED_MACHINE) {
+        shared += seconds;
+        longestSharedRun = Math.max(longestSharedRun, seconds / check.runs().size());
+      } else {
+        alone += seconds;
+      }
+    }
+    return alone + Math.max(longestSharedRun, shared / CLUSTERS_AT_ONCE);
+  }
+
   /**
    * @throws IOException if the build fails
    */
@@ -80,6 +97,7 @@ final class Scheduler {
         // Its failure fails no check: the one that needs a cache tries again.
         jobs.start("prefetch", "deploy/dev/lib/prefetch", variables(true), true, this::stepEnded);
       }
+      build();
       for (Stage stage : Stage.values()) {
         for (Definition check : checks.keySet()) {
           if (Stage.of(check, checks.get(check), history) == stage) {
@@ -87,9 +105,6 @@ final class Scheduler {
           }
         }
         jobs.awaitForeground(0);
-        if (stage == Stage.BESIDE_BUILD) {
-          build();
-        }
       }
       jobs.awaitAll();
     } finally {
@@ -139,8 +154,7 @@ final class Scheduler {
       return;
     }
     Counts counts = checks.get(check);
-    boolean background =
-        checks.size() > 1 && (stage == Stage.BESIDE_BUILD || stage == Stage.BESIDE_TESTS);
+    boolean background = checks.size() > 1 && stage == Stage.BESIDE_TESTS;
     Map<String, String> variables = variables(background);
     if (options.mode() == Mode.CI && counts != Counts.SHORT) {
       variables.put("ASHLAR_SEED", workspace.variable("ASHLAR_SEED", "1")); // CI is repeatable
@@ -164,7 +178,7 @@ final class Scheduler {
 
   private void awaitTurn(Stage stage) throws IOException, InterruptedException {
     switch (stage) {
-      case BESIDE_BUILD, BESIDE_TESTS -> {}
+      case BESIDE_TESTS -> {}
       case STATIC, MODULE_TESTS -> jobs.awaitForeground(0);
       case SHARED_MACHINE -> jobs.awaitForeground(CLUSTERS_AT_ONCE - 1);
       case ALONE, SHARED_CLUSTER -> jobs.awaitAll();

@@ -40,12 +40,6 @@ import io.ashlar.sanity.internal.checks.Check.Tier;
     before = "controller/ui/scripts/install --dev",
     command = "for task in lint typecheck test; do npm -C controller/ui run -s $task; done")
 @Check(
-    name = "08-java-static",
-    needs = Need.SOURCES,
-    sharing = Sharing.BACKGROUND,
-    tools = "build",
-    paths = {"\\.java$", "pom\\.xml$", "^\\.mvn/"})
-@Check(
     name = "09-manual",
     tier = Tier.CI,
     needs = Need.SOURCES,
@@ -194,7 +188,7 @@ import io.ashlar.sanity.internal.checks.Check.Tier;
     tier = Tier.NIGHTLY,
     paths = {
       "^Dockerfile$",
-      "^deploy/(plugin/|examples/values/)",
+      "^deploy/(plugin/|examples/(values/|postgres|trial-bucket))",
       "^sanity-tests/kubernetes/(laptop/|on-kind)"
     },
     command = "sanity-tests/kubernetes/laptop/run")

@@ -54,10 +54,7 @@ final class Verify {
     Selection selection = new Selection(workspace, options, history, all);
     Map<Definition, Counts> checks = selection.select(privileges.succeeded());
     int selected = checks.size();
-    long seconds =
-        checks.keySet().stream()
-            .mapToLong(check -> history.seconds(check, checks.get(check)))
-            .sum();
+    long seconds = Scheduler.estimateSeconds(checks, history);
     String estimate =
         "%d checks, roughly %d min once built".formatted(selected, Math.ceilDiv(seconds, 60));
     if (options.list()) {

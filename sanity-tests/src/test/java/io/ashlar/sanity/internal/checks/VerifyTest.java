@@ -176,21 +176,6 @@ final class VerifyTest {
   }
 
   @Test
-  void aBackgroundCheckOfSourcesRunsFromTheBuildUntilAfterTheUnitTests() throws Exception {
-    tree.fake("deploy/dev/build", "cat started");
-    replace("10-build", "echo warning >tested");
-    script(
-        "08-static",
-        "tier = CI, needs = SOURCES, sharing = BACKGROUND",
-        "echo beside >started; cat tested; false");
-    tree.run("mkfifo started tested");
-
-    assertThat(verify("--ci"))
-        .containsSubsequence("beside", "warning", "FAIL 08-static", "ran demo")
-        .endsWith("3 passed, 1 failed: 08-static\nexit 1");
-  }
-
-  @Test
   void onlyCiCompilesWithTheStaticChecks() throws Exception {
     tree.fake("deploy/dev/build", "echo ran $ASHLAR_BUILD");
     assertThat(ran("--ci")).startsWith("checked");
@@ -306,6 +291,7 @@ final class VerifyTest {
             + "Passed: new 60 - cpu=31'");
     tree.run("mkfifo meeting");
     assertThat(verify("new a b"))
+        .contains("3 checks, roughly 2 min")
         .containsSubsequence("PASS a", "ran new")
         .doesNotContainPattern("Passed: [ab] .*cpu=")
         .endsWith("3 passed, 0 failed\nexit 0");
