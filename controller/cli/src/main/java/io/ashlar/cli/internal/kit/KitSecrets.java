@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
 /** Kubernetes Secrets, by NAME in Ashlar's namespace or by NAMESPACE/NAME. */
 record KitSecrets(Kubernetes kubernetes) {
   Map<String, String> read(String name) throws Failure, InterruptedException {
-    return entries(
-        find(name)
-            .orElseThrow(
-                () ->
-                    new Failure(
-                        ExitCodes.NOT_FOUND,
-                        "Secret " + name + " does not exist",
-                        "Check its name, or restore it from an earlier kit.")));
+    return entries(find(name).orElseThrow(() -> missing(name)));
+  }
+
+  static Failure missing(String name) {
+    return new Failure(
+        ExitCodes.NOT_FOUND,
+        "Secret " + name + " does not exist",
+        "Check its name, or restore it from an earlier kit.");
   }
 
   /** Existing entries stay. Wrapping keys are added below those that the Secret has. */
@@ -40,7 +40,7 @@ record KitSecrets(Kubernetes kubernetes) {
     var _ =
         found.isPresent()
             ? kubernetes.request("PUT", path(name), secret)
-            : kubernetes.request("POST", collection(name), secret);
+            : kubernetes.request("POST", collection(kubernetes.namespace(), name), secret);
   }
 
   /** The entries to write. Newer credentials are not mixed with saved ones. */
@@ -74,7 +74,7 @@ record KitSecrets(Kubernetes kubernetes) {
     };
   }
 
-  private static Map<String, String> entries(JsonNode secret) {
+  static Map<String, String> entries(JsonNode secret) {
     return secret
         .path("data")
         .propertyStream()
@@ -85,13 +85,16 @@ record KitSecrets(Kubernetes kubernetes) {
   }
 
   private String path(String name) {
-    return collection(name) + "/" + Urls.encode(objectName(name));
+    return path(kubernetes.namespace(), name);
   }
 
-  private String collection(String name) {
+  static String path(String defaultNamespace, String name) {
+    return collection(defaultNamespace, name) + "/" + Urls.encode(objectName(name));
+  }
+
+  private static String collection(String defaultNamespace, String name) {
     return Kubernetes.inNamespace(
-        name.contains("/") ? name.substring(0, name.indexOf('/')) : kubernetes.namespace(),
-        "/secrets");
+        name.contains("/") ? name.substring(0, name.indexOf('/')) : defaultNamespace, "/secrets");
   }
 
   private static String objectName(String name) {

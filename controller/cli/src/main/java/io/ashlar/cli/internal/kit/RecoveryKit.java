@@ -72,15 +72,38 @@ public record RecoveryKit(
         .toList();
   }
 
+  /** Reads the entries of a Secret or a secret file. */
+  private interface SecretSource {
+    Map<String, String> read(String name) throws Failure, InterruptedException;
+  }
+
+  /** Whether this command runs in a controller's pod, whose files the user does not keep. */
+  public static boolean runsInPod(Api api) throws Failure, InterruptedException {
+    return api.kubernetes().isEmpty()
+        && PodSecrets.of(System.getenv()).isPresent()
+        && api.call(Operations.locateClusterKey()).secret().isPresent();
+  }
+
+  private static SecretSource source(Api api, KeyLocation key) {
+    if (api.kubernetes().isPresent()) {
+      return new KitSecrets(api.kubernetes().get())::read;
+    }
+    if (key.secret().isEmpty()) {
+      return KitFiles::readSecret;
+    }
+    Optional<PodSecrets> pod = PodSecrets.of(System.getenv());
+    require(
+        pod.isPresent(),
+        "the keys are in Kubernetes Secrets, which a direct connection to a controller cannot"
+            + " read. Run this with 'kubectl ashlar'");
+    return pod.get()::read;
+  }
+
   /** Reads keys and credentials with the user's own rights, since the API never returns them. */
   public static RecoveryKit collect(Api api, List<String> keySecrets)
       throws Failure, InterruptedException {
     KeyLocation key = api.call(Operations.locateClusterKey());
-    require(
-        key.secret().isEmpty() || api.kubernetes().isPresent(),
-        "the keys are in Kubernetes Secrets, and this command has no kubeconfig to read them with."
-            + " Run it with the kubectl plugin of the release tarball; the script in deploy/plugin"
-            + " runs it in a controller's pod");
+    SecretSource source = source(api, key);
     Map<String, ObjectNode> targets = new TreeMap<>();
     api.call(Operations.listBackupTargets())
         .items()
@@ -89,16 +112,19 @@ public record RecoveryKit(
     targets.values().forEach(it -> names.addAll(secretsOf(it)));
     Map<String, Map<String, String>> secrets = new TreeMap<>();
     for (String name : names) {
-      secrets.put(name, secret(api, name));
+      secrets.put(name, secret(source, name));
     }
-    addKeysOfMirrors(api, secrets);
+    addKeysOfMirrors(api, source, secrets);
     Optional<String> place = key.secret().or(key::file);
-    String clusterKey = place.isEmpty() ? "" : secret(api, place.get()).getOrDefault(KEY_ENTRY, "");
-    return new RecoveryKit(FORMAT, api.kubernetes().isPresent(), clusterKey, secrets, targets);
+    String clusterKey =
+        place.isEmpty() ? "" : secret(source, place.get()).getOrDefault(KEY_ENTRY, "");
+    boolean kubernetes = api.kubernetes().isPresent() || key.secret().isPresent();
+    return new RecoveryKit(FORMAT, kubernetes, clusterKey, secrets, targets);
   }
 
   /** Best effort: {@link #missingKeys} names a key that the backups need and this leaves out. */
-  private static void addKeysOfMirrors(Api api, Map<String, Map<String, String>> secrets)
+  private static void addKeysOfMirrors(
+      Api api, SecretSource source, Map<String, Map<String, String>> secrets)
       throws InterruptedException {
     List<Mirror> mirrors;
     try {
@@ -110,7 +136,7 @@ public record RecoveryKit(
       String name = mirror.spec().keySecret().orElse("");
       try {
         if (!name.isEmpty() && !secrets.containsKey(name)) {
-          secrets.put(name, secret(api, name));
+          secrets.put(name, secret(source, name));
         }
       } catch (Failure unreadable) {
         // The kit is still worth writing, and its warning names the key.
@@ -145,13 +171,9 @@ public record RecoveryKit(
         .anyMatch(it -> KeyLines.id(it).equals(Optional.of(id)));
   }
 
-  private static Map<String, String> secret(Api api, String name)
+  private static Map<String, String> secret(SecretSource source, String name)
       throws Failure, InterruptedException {
-    Map<String, String> entries =
-        new TreeMap<>(
-            api.kubernetes().isPresent()
-                ? new KitSecrets(api.kubernetes().get()).read(name)
-                : KitFiles.readSecret(name));
+    Map<String, String> entries = new TreeMap<>(source.read(name));
     entries.keySet().removeIf(it -> !it.matches(ENTRY_NAMES));
     require(!entries.isEmpty(), "%s holds neither a key nor credentials", name);
     return entries;

@@ -97,6 +97,10 @@ final class ClusterRecoveryKit implements Callable<Integer> {
       if (restore) {
         new KitRestore(read(), api, this::say).run(Optional.ofNullable(folder));
       } else {
+        require(
+            StandardStreams.isNamedBy(file) || !RecoveryKit.runsInPod(api),
+            "a file would stay in the controller's pod: give - as the file, and redirect the"
+                + " output");
         RecoveryKit kit = RecoveryKit.collect(api, keySecrets);
         List<String> missing = kit.missingKeys(api);
         write(kit, missing.isEmpty());
