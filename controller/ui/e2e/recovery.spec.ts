@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, type Page } from "@playwright/test";
 import { navigate, region, screenshot, submit, test } from "./fixtures";
-import { cluster, openVolume, SLOW, setting, signIn } from "./realCluster";
+import { ashlar, cluster, openVolume, SLOW, setting, signIn } from "./realCluster";
 
 const DESKTOP = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 900 };
@@ -39,6 +39,18 @@ async function expectRepaired(page: Page) {
   await openVolume(page, "ledger");
   await expect(region(page, "Replicas")).toContainText("3 of 3 in sync", SLOW);
 }
+
+test("does not lead with deleting a volume whose only node is silent", async ({ page }) => {
+  await cluster("poweroff", "node3");
+  const health = region(page, "Health");
+  const deletion = health.getByRole("button", { name: "Delete volume", includeHidden: true }).first();
+  await expect(deletion).toBeAttached(SLOW);
+  await expect(deletion).toBeHidden();
+  await look(page, "silent-node");
+  await cluster("start", "node3");
+  await expectRepaired(page);
+  await ashlar("volume", "delete", "cache", "--yes");
+});
 
 test("replaces a failed disk", async ({ page }) => {
   await cluster("break", "node2");

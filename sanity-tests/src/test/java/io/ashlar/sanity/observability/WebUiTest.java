@@ -62,6 +62,7 @@ final class WebUiTest {
     TestCluster cluster = TestCluster.start(3, "--tls", "--frail-disks");
     enableHttps(cluster);
     var _ = SampleVolumes.on(cluster);
+    var _ = CsiVolume.createOn(cluster, "cache", 16 * MIB, "node3");
     Path files = createLedgerAndLoseAFile(cluster);
     // Only a write reveals that a disk has failed.
     Process writer =
