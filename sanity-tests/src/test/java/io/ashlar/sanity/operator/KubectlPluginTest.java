@@ -102,6 +102,37 @@ final class KubectlPluginTest {
     assertThat(shell.run("kubectl get csr -o name")).as("sessions left behind").isEmpty();
   }
 
+  /** As the script in deploy/plugin runs it: with the controller's account, and no kubeconfig. */
+  @Test
+  void aControllersPodWritesTheSameRecoveryKitAsThePlugin() throws Exception {
+    Files.writeString(
+        work.resolve("in-pod"),
+        """
+        mount -t tmpfs none /run
+        account=/run/secrets/kubernetes.io/serviceaccount
+        mkdir -p $account
+        kubectl -n storage create token ashlar-controller >$account/token
+        cp certificates/apiserver.crt $account/ca.crt
+        export KUBERNETES_SERVICE_HOST=127.0.0.1 KUBERNETES_SERVICE_PORT=6443 POD_NAMESPACE=storage
+        KUBECONFIG=absent ASHLAR_API=unix://$PWD/controller1/api.sock exec %s/deploy/launch "$@"
+        """
+            .formatted(TOP));
+    String inPod = "unshare --mount bash -e in-pod cluster recovery-kit ";
+    shell.run(
+        "kubectl -n storage create secret generic ashlar-backup"
+            + " --from-literal=AWS_ACCESS_KEY_ID=saved-id");
+    shell.run("kubectl ashlar cluster recovery-kit --key-secret ashlar-backup kit.yaml");
+    shell.run(inPod + "--key-secret ashlar-backup - >pod-kit.yaml");
+    assertThat(work.resolve("pod-kit.yaml"))
+        .hasSameTextualContentAs(work.resolve("kit.yaml"))
+        .content()
+        .contains("saved-id");
+
+    assertThat(shell.fails(2, inPod + "lost.yaml")).contains("would stay in the controller's pod");
+    assertThat(shell.fails(1, inPod + "--key-secret default/other -"))
+        .contains("may not read Secret default/other");
+  }
+
   @Test
   void bearerTokensAreReviewed() throws Exception {
     assertThat(curl(1, "test-bob", "/nodes")).endsWith("200");

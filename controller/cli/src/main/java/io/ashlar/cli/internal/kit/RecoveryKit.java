@@ -78,25 +78,23 @@ public record RecoveryKit(
   }
 
   /** Whether this command runs in a controller's pod, whose files the user does not keep. */
-  public static boolean runsInPod(Api api) throws Failure, InterruptedException {
-    return api.kubernetes().isEmpty()
-        && PodSecrets.of(System.getenv()).isPresent()
-        && api.call(Operations.locateClusterKey()).secret().isPresent();
+  public static boolean runsInPod(Api api) {
+    return api.kubernetes().isEmpty() && PodSecrets.of(System.getenv()).isPresent();
   }
 
   private static SecretSource source(Api api, KeyLocation key) {
     if (api.kubernetes().isPresent()) {
       return new KitSecrets(api.kubernetes().get())::read;
     }
-    if (key.secret().isEmpty()) {
-      return KitFiles::readSecret;
-    }
     Optional<PodSecrets> pod = PodSecrets.of(System.getenv());
+    if (pod.isPresent()) {
+      return pod.get()::read;
+    }
     require(
-        pod.isPresent(),
+        key.secret().isEmpty(),
         "the keys are in Kubernetes Secrets, which a direct connection to a controller cannot"
             + " read. Run this with 'kubectl ashlar'");
-    return pod.get()::read;
+    return KitFiles::readSecret;
   }
 
   /** Reads keys and credentials with the user's own rights, since the API never returns them. */
@@ -118,7 +116,7 @@ public record RecoveryKit(
     Optional<String> place = key.secret().or(key::file);
     String clusterKey =
         place.isEmpty() ? "" : secret(source, place.get()).getOrDefault(KEY_ENTRY, "");
-    boolean kubernetes = api.kubernetes().isPresent() || key.secret().isPresent();
+    boolean kubernetes = api.kubernetes().isPresent() || runsInPod(api);
     return new RecoveryKit(FORMAT, kubernetes, clusterKey, secrets, targets);
   }
 
