@@ -5,17 +5,20 @@ import static io.ashlar.sanity.internal.fixture.Checkout.shell;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Advice;
 import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -84,13 +87,24 @@ final class AgedStandbyTest {
     promoted.unmount();
 
     // The finding's way out.
-    site.ashlar(Advice.of(site, "VolumeCountersLow", "backup create"));
-    site.ashlar("backup restore renewal renewed --key-secret %s", key);
+    String id = site.field("/volumes/copy", "id");
+    site.ashlar(
+        Advice.in(countersFinding(id).orElseThrow(), "backup create").replace("TARGET", "offsite"));
+    site.ashlar("backup restore renewal-%s renewed --key-secret %s", id, key);
     assertThat(new SequenceWriter(site, work, KEY, List.of("renewed")).read())
         .containsOnly(written);
     assertThat(epoch("renewed")).isLessThan(100);
     site.ashlar("volume delete copy --yes");
-    Advice.awaitEnd(site, "VolumeCountersLow");
+    Waits.await("the finding ends", () -> countersFinding(id).isEmpty());
+  }
+
+  private Optional<JsonNode> countersFinding(String volume) {
+    return site.fetch("/status")
+        .path("findings")
+        .valueStream()
+        .filter(it -> it.path("code").asText().equals("VolumeCountersLow"))
+        .filter(it -> it.findValuesAsText("id").contains(volume))
+        .findFirst();
   }
 
   private void start() throws Exception {

@@ -38,7 +38,8 @@ final class CounterFindings {
         remedy,
         standby
             ? "ashlar volume delete " + volume.id()
-            : "ashlar backup create renewal --volume " + volume.id(),
+            : "ashlar backup create renewal-%1$s --volume %1$s --target TARGET"
+                .formatted(volume.id()),
         List.of(new Finding.Subject(volume.id().value(), name)),
         1);
   }
