@@ -7,6 +7,7 @@ import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Tier;
+import io.ashlar.sanity.internal.fixture.Checkout;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.StandingConditions;
 import io.ashlar.sanity.internal.fixture.StandingConditions.Condition;
@@ -152,6 +153,9 @@ final class EvidenceTest {
 
   @Test
   void volumesStayOnADaemonThatCanOpenNoConnection() throws Exception {
+    assertThat(Checkout.TOP.resolve("node/target/node.aot"))
+        .as("the start-up cache, without which a checkout's daemon opens a file for each class")
+        .exists();
     FaultyCluster cluster = start(3);
     CsiVolume volume = cluster.volume("db", "node1", 2);
     try (var _ = cluster.load(volume, "node1", COMMITS)) {
