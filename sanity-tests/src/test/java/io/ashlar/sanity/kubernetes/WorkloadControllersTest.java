@@ -11,6 +11,7 @@ import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,7 +114,10 @@ final class WorkloadControllersTest extends KubernetesScenario {
     installation.awaitRollout();
     assertThat(kube.field("daemonset/ashlar-node", ".spec.updateStrategy.rollingUpdate.maxSurge"))
         .isEqualTo("1");
-    assertThat(kube.pods("app.kubernetes.io/component=node")).doesNotContainAnyElementsOf(daemons);
+    // A rollout is complete while the last old pod is still terminating.
+    await(
+        "the old pods have ended",
+        () -> Collections.disjoint(kube.pods("app.kubernetes.io/component=node"), daemons));
   }
 
   /** Flux leaves the release in this state, and needs Helm to end it. */
