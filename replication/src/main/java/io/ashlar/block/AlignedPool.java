@@ -18,12 +18,9 @@ public final class AlignedPool implements PayloadPool {
   private static final int CLASS_SHIFT_MIN = 12;
   private static final int CLASS_SHIFT_MAX = 21;
 
-  /** Leases above 256 KiB. */
-  private static final int PREFERRED_SHIFT_MIN = 19;
-
   private final long keptBytesMaxPerClass;
   private final List<ArrayDeque<ByteBuffer>> free = new ArrayList<>();
-  private final ArrayDeque<ByteBuffer> preferred;
+  private final HugeSlots preferred;
   private long outstanding;
   private BooleanSupplier onOwner = () -> true;
 
@@ -32,11 +29,10 @@ public final class AlignedPool implements PayloadPool {
   }
 
   /**
-   * @param preferred aligned buffers of 2 MiB, which large leases take first and which are always
-   *     kept
+   * @param preferred aligned buffers of 2 MiB, which leases above 64 KiB share and take first
    */
   public AlignedPool(long keptBytesMaxPerClass, List<ByteBuffer> preferred) {
-    this.preferred = new ArrayDeque<>(preferred);
+    this.preferred = new HugeSlots(preferred);
     this.keptBytesMaxPerClass = keptBytesMaxPerClass;
     for (int shift = CLASS_SHIFT_MIN; shift <= CLASS_SHIFT_MAX; shift++) {
       free.add(new ArrayDeque<>());
@@ -57,8 +53,11 @@ public final class AlignedPool implements PayloadPool {
     if (shift > CLASS_SHIFT_MAX) {
       return Payload.of(allocate(lengthBytes), lengthBytes, ignored -> outstanding--);
     }
-    if (shift >= PREFERRED_SHIFT_MIN && !preferred.isEmpty()) {
-      return Payload.of(preferred.pop(), lengthBytes, this::recyclePreferred);
+    if (lengthBytes > HugeSlots.SLOT_BYTES / 2) {
+      Payload contiguous = preferred.lease(lengthBytes, this::released);
+      if (contiguous != null) {
+        return contiguous;
+      }
     }
     ByteBuffer kept = free.get(shift - CLASS_SHIFT_MIN).poll();
     ByteBuffer memory = kept != null ? kept : allocate(1 << shift);
@@ -73,11 +72,6 @@ public final class AlignedPool implements PayloadPool {
   private void released() {
     check(onOwner.getAsBoolean(), "Payload released outside its pool's loop");
     outstanding--;
-  }
-
-  private void recyclePreferred(ByteBuffer memory) {
-    released();
-    preferred.push(memory);
   }
 
   private void recycle(ByteBuffer memory, int shift) {

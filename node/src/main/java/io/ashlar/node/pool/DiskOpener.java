@@ -9,6 +9,7 @@ import io.ashlar.net.DataLoop;
 import io.ashlar.store.DiskIdentity;
 import io.ashlar.store.LogStore;
 import io.ashlar.store.StoreFormat;
+import io.ashlar.sys.HugePages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -19,7 +20,7 @@ import java.util.function.LongSupplier;
  * while the loop runs. Blocking; never on the loop.
  */
 final class DiskOpener {
-  /** Cached buffer bytes per size class, for all disks together. */
+  /** Cached buffer bytes per size class, and of huge pages, for all disks together. */
   private static final long BUFFER_BYTES_PER_CLASS = 16L << 20;
 
   private static final long BUFFER_BYTES_PER_CLASS_MIN = 4L << 20;
@@ -93,8 +94,9 @@ final class DiskOpener {
    * @param erases whether the check erases the disk, so that it may hold anything
    */
   Optional<Ready> open(Path path, int disks, boolean erases, Check check) throws IOException {
+    long keptBytes = Math.max(BUFFER_BYTES_PER_CLASS / disks, BUFFER_BYTES_PER_CLASS_MIN);
     AlignedPool buffers =
-        new AlignedPool(Math.max(BUFFER_BYTES_PER_CLASS / disks, BUFFER_BYTES_PER_CLASS_MIN));
+        new AlignedPool(keptBytes, HugePages.map((int) (keptBytes / HugePages.BYTES)));
     BlamedLoop own = new BlamedLoop(loop);
     DeferredTimers timers = new DeferredTimers(own);
     DiskIdentity ours = owner.disk(random);
