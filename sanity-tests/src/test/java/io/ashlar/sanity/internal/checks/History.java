@@ -97,7 +97,7 @@ final class History {
     return durations.getOrDefault(key(check, counts), typicalSeconds(check));
   }
 
-  /** Whether the check used little CPU time when it last ran alone. */
+  /** Whether the check used little CPU time when it was last measured. */
   boolean mostlyWaits(Definition check, Counts counts) {
     return cores.getOrDefault(key(check, counts), Double.MAX_VALUE) <= WAITING_CORES_MAX;
   }

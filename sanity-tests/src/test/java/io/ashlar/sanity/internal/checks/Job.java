@@ -10,7 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Shell commands that run in their own process group, and write to a log. */
 final class Job {
@@ -23,11 +24,9 @@ final class Job {
 
   private final Process process;
   private final long started = System.nanoTime();
-  private final long busyTicksAtStart = busyTicks();
+  private Optional<CpuAccount> account = CpuAccount.open();
+  private OptionalLong cpuSeconds = OptionalLong.empty();
   private long shownBytes;
-
-  /** Whether another job has run at the same time. */
-  boolean overlapped;
 
   Job(
       Workspace workspace,
@@ -52,7 +51,7 @@ final class Job {
             "-eo",
             "pipefail",
             "-c",
-            script);
+            account.isPresent() ? account.get().counting(script) : script);
     builder.environment().putAll(variables);
     process =
         builder
@@ -73,15 +72,17 @@ final class Job {
     return Duration.ofNanos(System.nanoTime() - started).toSeconds();
   }
 
-  /** The whole machine's, because a check's daemons are no descendants of it. */
-  long cpuSeconds() throws IOException {
-    return (busyTicks() - busyTicksAtStart) / 100;
+  /** Call when it has ended. Any thread. */
+  synchronized void closeAccount() throws IOException {
+    if (account.isPresent()) {
+      cpuSeconds = account.get().close();
+      account = Optional.empty();
+    }
   }
 
-  /** User, nice, system, interrupt and softirq time, in hundredths of a second. */
-  private static long busyTicks() throws IOException {
-    String[] fields = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1);
-    return IntStream.of(1, 2, 3, 6, 7).mapToLong(field -> Long.parseLong(fields[field])).sum();
+  /** Empty if the time was not counted. */
+  synchronized OptionalLong cpuSeconds() {
+    return cpuSeconds;
   }
 
   /** Copies what it has written since the last call. */

@@ -47,9 +47,6 @@ final class Jobs {
     }
     Job job = new Job(workspace, name, script, variables, background);
     running.add(new Running(job, listener));
-    if (running.size() > 1) {
-      running.forEach(each -> each.job.overlapped = true);
-    }
     return job;
   }
 
@@ -78,6 +75,7 @@ final class Jobs {
     for (Running each : List.copyOf(running)) {
       if (!each.job.isAlive()) {
         running.remove(each);
+        each.job.closeAccount();
         show(each.job);
         each.listener.ended(each.job);
       }
@@ -97,10 +95,13 @@ final class Jobs {
     }
   }
 
-  synchronized void stop() throws InterruptedException {
+  synchronized void stop() throws IOException, InterruptedException {
     stopped = true;
     for (Running each : running) {
       each.job.stop();
+    }
+    for (Running each : running) {
+      each.job.closeAccount();
     }
   }
 }

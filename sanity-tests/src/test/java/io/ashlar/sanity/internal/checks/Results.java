@@ -14,7 +14,7 @@ import java.util.Set;
 
 /** Reports and records the outcome of each check. */
 final class Results {
-  private record Run(long seconds, long cpuSeconds, boolean overlapped) {}
+  private record Run(long seconds, OptionalLong cpuSeconds) {}
 
   private final PrintStream out;
   private final String commit;
@@ -50,7 +50,7 @@ final class Results {
       failedJobs.add(job);
     }
     List<Run> ended = runs.computeIfAbsent(check, _ -> new ArrayList<>());
-    ended.add(new Run(job.seconds(), job.cpuSeconds(), job.overlapped));
+    ended.add(new Run(job.seconds(), job.cpuSeconds()));
     if (ended.size() < check.runs().size()) {
       return;
     }
@@ -59,9 +59,10 @@ final class Results {
     if (!failed.contains(check)) {
       passed++;
       OptionalLong cpuSeconds =
-          ended.stream().anyMatch(Run::overlapped)
+          check.needs(Check.Need.KUBERNETES) // whose pods are in other cgroups
+                  || ended.stream().anyMatch(it -> it.cpuSeconds.isEmpty())
               ? OptionalLong.empty()
-              : OptionalLong.of(ended.stream().mapToLong(Run::cpuSeconds).sum());
+              : OptionalLong.of(ended.stream().mapToLong(it -> it.cpuSeconds.getAsLong()).sum());
       trailers.add(
           History.trailer(
               check,

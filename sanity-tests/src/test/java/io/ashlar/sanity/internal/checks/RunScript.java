@@ -63,7 +63,7 @@ final class RunScript {
         + tests;
   }
 
-  private static String quote(String word) {
+  static String quote(String word) {
     return "'" + word.replace("'", "'\\''") + "'";
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.sanity.internal.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.sanity.scripts.ScriptTree;
 import java.io.ByteArrayOutputStream;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -273,7 +275,7 @@ final class VerifyTest {
     replace("73-faults", "false");
     List<String> trailers =
         verify("new faults").lines().filter(it -> it.startsWith("Passed: ")).toList();
-    assertThat(trailers).singleElement().asString().matches("Passed: new \\d+ \\w+-dirty cpu=\\d+");
+    assertThat(trailers).singleElement().asString().matches("Passed: new \\d+ \\w+-dirty( cpu=0)?");
 
     git("commit -qam 'b\n\n" + trailers.getFirst() + "'");
     assertThat(verify("--due 60 --list")).contains("73-faults").doesNotContain("79-new");
@@ -293,8 +295,22 @@ final class VerifyTest {
     assertThat(verify("new a b"))
         .contains("3 checks, roughly 2 min")
         .containsSubsequence("PASS a", "ran new")
-        .doesNotContainPattern("Passed: [ab] .*cpu=")
         .endsWith("3 passed, 0 failed\nexit 0");
+  }
+
+  @Test
+  void aChecksCpuTimeIncludesItsDaemonsAndNotItsNeighbour() throws Exception {
+    Optional<CpuAccount> account = CpuAccount.open();
+    assumeTrue(account.isPresent(), "this user cannot create a cgroup");
+    var _ = account.get().close();
+    String daemon = "setsid -f sh -c \"(ulimit -t 2; while :; do :; done); echo >meeting\"";
+    script("a", "sharing = MACHINE", daemon + "; cat meeting; echo >end");
+    script("b", "sharing = MACHINE", "cat end");
+    commit();
+    tree.run("mkfifo meeting end");
+    assertThat(verify("a b"))
+        .containsPattern("Passed: a .* cpu=[12]\n")
+        .containsPattern("Passed: b .* cpu=0\n");
   }
 
   @Test
