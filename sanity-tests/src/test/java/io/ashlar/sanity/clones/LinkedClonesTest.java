@@ -129,7 +129,8 @@ final class LinkedClonesTest {
 
     cluster.attach(clone);
     assertThat(cluster.checksum("node1", clone.id())).isEqualTo(shell("cksum <%s", model));
-    assertThat(cluster.fetch("/volumes/image").path("state").asText()).isEqualTo("Blocked");
+    // The clone can serve before the controller has noticed the power loss.
+    cluster.await("/volumes/image", it -> it.path("state").asText().equals("Blocked"));
   }
 
   /** Free space allows for the index, so even an empty pool has less of it than its size. */
