@@ -99,6 +99,7 @@ final class BackupRemediesTest {
     assertThat(loss.actions().getFirst().warning())
         .contains("newer than the replica on " + holders.getFirst().id);
     administrator.carryOut(loss.actions().getFirst());
+    site.await("the end of the loss", () -> !site.client().findingCodes().contains("DataLost"));
   }
 
   @Test
@@ -116,6 +117,35 @@ final class BackupRemediesTest {
     var _ = site.awaitBackup(id, it -> it.phase() == BackupRecord.Phase.FAILED);
     site.movers.targetDown = false;
     assertOneNewBackupAfterRepair(id);
+  }
+
+  @Test
+  void aVerificationThatTheTargetRefusedIsRepeated() {
+    BackupRecord backup = site.backUp(volume);
+    site.movers.targetDown = true;
+    site.movers.targetRefuses = true;
+    site.call(() -> backups().verify(backup));
+    site.await("a failure", () -> site.client().findingCodes().contains("BackupFailed"));
+    site.movers.targetDown = false;
+
+    administrator.repair();
+
+    assertThat(site.world.counters).containsKey("advice_BACKUP_VERIFY");
+    assertThat(backups().get(backup.id()).good()).isTrue();
+  }
+
+  @Test
+  void aScheduleWhoseVolumeIsGoneIsDeleted() {
+    ScheduleSpec daily = Application.drills(volume.value(), "@daily");
+    site.call(() -> new Schedules(site.backups()).put("orphan", daily));
+    site.purge(volume);
+    timeline.run(Duration.ofDays(2));
+    assertThat(site.get(() -> site.client().findingCodes())).contains("ScheduleFailed");
+
+    administrator.accepts = it -> it.verb() == Action.Verb.SCHEDULE_DELETE;
+    administrator.repair();
+
+    assertThat(new Schedules(site.backups()).list()).isEmpty();
   }
 
   @Test

@@ -6,13 +6,9 @@ import static io.ashlar.sanity.internal.checks.ProductFeature.SPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import io.ashlar.sanity.internal.checks.Check.Tier;
-import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -161,19 +157,6 @@ final class EverydayAccidentsTest extends KubernetesScenario {
     kube.kubectl("scale", "deploy/db", "--replicas=1");
     awaitData();
     shellIn("deploy/db", "echo precious | dd of=/data/file conv=notrunc,fsync; rm /data/log; sync");
-  }
-
-  private JsonNode awaitFinding(String code) throws Exception {
-    Callable<Optional<JsonNode>> read =
-        () ->
-            new ObjectMapper()
-                .readTree(withPlugin("kubectl ashlar status -o json 2>/dev/null || true"))
-                .path("findings")
-                .valueStream()
-                .filter(it -> it.path("code").asText().equals(code))
-                .findFirst();
-    await("the status reports " + code, () -> read.call().isPresent());
-    return read.call().orElseThrow();
   }
 
   private String claim(String name) throws Exception {

@@ -4,16 +4,19 @@ import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
 import static io.ashlar.sanity.internal.checks.ProductFeature.UPGRADES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.sanity.compat.Release;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import io.ashlar.sanity.internal.checks.Check.Tier;
+import java.nio.file.Files;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Flux deploys Ashlar and an application from buckets, and is never suspended. */
+/** Flux deploys Ashlar and an application from buckets, and at last deletes Ashlar. */
 @NeedsMachines("loads images, and runs MinIO in the cluster's network")
 @Check(
     name = "89-flux",
@@ -24,6 +27,8 @@ import org.junit.jupiter.api.Test;
     kubernetes = "--dns --plain",
     before = "sanity-tests/kubernetes/ecosystem/build flux")
 final class FluxTest extends FluxScenario {
+  private static final String SUSPEND = "{\"spec\": {\"suspend\": true}}";
+
   private String claimUid;
 
   FluxTest() {
@@ -81,7 +86,7 @@ final class FluxTest extends FluxScenario {
 
     commitApp("800Mi");
     reconcile();
-    app("annotate", "pvc/data", "ashlar.io/manifest-outdated-", "kustomize.toolkit.fluxcd.io/ssa-");
+    withPlugin(awaitFinding("ManifestOutdated").path("command").asText());
     assertIntactAfterReconciling();
     eventually(
         "the finding is gone", () -> !ashlar("status", "-o", "json").contains("ManifestOutdated"));
@@ -101,8 +106,75 @@ final class FluxTest extends FluxScenario {
     assertThat(field("deployment/app", ".metadata.generation")).isEqualTo(generation);
   }
 
-  /** The nodes' environment is that of {@link #NO_WARM_UP}. */
+  @Test
+  @Order(4)
+  void theGuidesCommandsCancelADeletion() throws Exception {
+    String suspend = commandOfGuide("kubectl -n ashlar patch helmrelease");
+    String rollback = commandOfGuide("helm -n ashlar rollback");
+    deleteReleaseAndAwaitRefusal();
+
+    withPlugin(suspend);
+    kube.kubectl("wait", "--for=delete", "helmrelease/ashlar", "--timeout=100s");
+    withPlugin(rollback.replace("REVISION", helmStatus().path("version").asText()));
+
+    assertThat(helmStatus().at("/info/status").asText()).isEqualTo("deployed");
+    applyRelease("current");
+    kube.kubectl("wait", "helmrelease/ashlar", "--for=condition=Ready", "--timeout=100s");
+    installation.awaitRollout();
+    assertIntactAfterReconciling();
+  }
+
+  @Test
+  @Order(5)
+  void aRefusedDeletionCompletesOnceNoPodUsesAVolume() throws Exception {
+    deleteReleaseAndAwaitRefusal();
+
+    kube.kubectl("-n", "flux-system", "patch", "kustomization/apps", "--type=merge", "-p", SUSPEND);
+    app("delete", "deployment/app");
+
+    eventually(
+        "Flux has uninstalled Ashlar",
+        () -> kube.field("daemonset/ashlar-node", ".metadata.name").isEmpty());
+  }
+
+  private void deleteReleaseAndAwaitRefusal() throws Exception {
+    kube.kubectl("delete", "helmrelease/ashlar", "--wait=false");
+    eventually(
+        "the hook has refused",
+        () ->
+            kube.field("helmrelease/ashlar", ".status.conditions[?(@.type==\"Ready\")].reason")
+                .equals("UninstallFailed"));
+    assertThat(helmStatus().at("/info/status").asText()).isEqualTo("uninstalling");
+    assertThat(shell("echo more >/data/other; sync -f /data; cat /data/page")).isEqualTo("first");
+  }
+
+  /** For this cluster, where the release is in the default namespace. */
+  private String commandOfGuide(String beginning) throws Exception {
+    return Files.readAllLines(kube.top().resolve("docs/guides/gitops.md")).stream()
+        .filter(line -> line.startsWith(beginning))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("the guide lacks '%s'".formatted(beginning)))
+        .replace("-n ashlar ", "");
+  }
+
+  private JsonNode helmStatus() throws Exception {
+    return new ObjectMapper().readTree(kube.helm("status", "ashlar", "-o", "json"));
+  }
+
   private void release(String chart, int revision) throws Exception {
+    applyRelease(chart);
+    eventually(
+        "Flux has deployed revision " + revision,
+        () ->
+            kube.field(
+                    "helmrelease/ashlar",
+                    ".status.history[?(@.version==%d)].status".formatted(revision))
+                .equals("deployed"));
+    installation.awaitRollout();
+  }
+
+  /** The nodes' environment is that of {@link #NO_WARM_UP}. */
+  private void applyRelease(String chart) throws Exception {
     kube.apply(
         """
         apiVersion: helm.toolkit.fluxcd.io/v2
@@ -122,16 +194,9 @@ final class FluxTest extends FluxScenario {
               extraEnv: [{name: ASHLAR_RECORD_AFTER, value: 1d}, {name: ASHLAR_TIER, value: "1"}]
             pool: {fileSize: 6G}
             featureLevelSoak: 10s
+            uninstallProtection: {enabled: true}
         """
             .formatted(chart));
-    eventually(
-        "Flux has deployed revision " + revision,
-        () ->
-            kube.field(
-                    "helmrelease/ashlar",
-                    ".status.history[?(@.version==%d)].status".formatted(revision))
-                .equals("deployed"));
-    installation.awaitRollout();
   }
 
   /** XFS, because a mounted ext4 grows only with CAP_SYS_RESOURCE, which test hosts may lack. */

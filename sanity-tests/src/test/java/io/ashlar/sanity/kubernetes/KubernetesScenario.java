@@ -98,6 +98,24 @@ abstract class KubernetesScenario {
     return new ObjectMapper().readTree(ashlar(concat(List.of(arguments), "-o", "json")));
   }
 
+  /** The findings of {@code status} that have this code. */
+  final List<JsonNode> findings(String code) throws Exception {
+    return ashlarJson("status")
+        .path("findings")
+        .valueStream()
+        .filter(it -> it.path("code").asText().equals(code))
+        .toList();
+  }
+
+  final JsonNode awaitFinding(String code) throws Exception {
+    await("the finding " + code, () -> !findings(code).isEmpty());
+    return findings(code).getFirst();
+  }
+
+  final void awaitEndOfFinding(String code) throws Exception {
+    await("the end of the finding " + code, () -> findings(code).isEmpty());
+  }
+
   /** Runs {@code kubectl ashlar} on the host, and prints and returns its output. */
   final String plugin(String... arguments) throws Exception {
     String output = Commands.run(600, pluginCommand(arguments));

@@ -8,11 +8,13 @@ import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import io.ashlar.sanity.internal.checks.Check.Sharing;
+import io.ashlar.sanity.internal.fixture.Advice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MigrationScenarioTest extends KubernetesScenario {
   private static final String NODE = "worker1";
   private static final String DEVICE = "/dev/data";
+  private static final String NOT_GROWN = "ExpansionFailed";
 
   private static final String MAKE_FILES =
       """
@@ -220,6 +223,43 @@ final class MigrationScenarioTest extends KubernetesScenario {
         .contains("orders", " ext4 ");
     assertThat(kube.field("pv/" + old, ".spec.persistentVolumeReclaimPolicy")).isEqualTo("Delete");
     kube.kubectl("delete", "deployment/single");
+  }
+
+  /** Without CAP_SYS_RESOURCE, an ext4 grows only to about 1,000 times its first size. */
+  @Test
+  void aFileSystemGrowsOrMovesByTheAdviceOfItsFinding() throws Exception {
+    kube.apply(
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: tiny}
+        spec: {storageClassName: ashlar, accessModes: [ReadWriteOnce], resources: {requests: {storage: 8Mi}}}
+        """);
+    deploy("tiny", "volumeMounts: [{name: data, mountPath: /data}]");
+    exec("tiny", "echo orders >/data/file");
+    kube.kubectl(
+        "patch",
+        "pvc/tiny",
+        "-p",
+        "{\"spec\": {\"resources\": {\"requests\": {\"storage\": \"20Gi\"}}}}");
+    Callable<Boolean> hasGrown =
+        () -> kube.fileSystemMebibytes(runningPod("tiny"), "/data") > 19_000;
+    await("it grows, or is reported", () -> hasGrown.call() || !findings(NOT_GROWN).isEmpty());
+
+    if (!hasGrown.call()) {
+      kube.kubectl("delete", runningPod("tiny"));
+      await("a restart has not sufficed", () -> !hasGrown.call() && !findings(NOT_GROWN).isEmpty());
+      kube.makeClass("other", "ext4");
+      String advice = Advice.in(awaitFinding(NOT_GROWN), "migrate");
+      plugin(
+          (advice.replace("CLAIM", "default/tiny").replace("CLASS", "other") + " --yes")
+              .split(" "));
+    }
+
+    await("it has grown", hasGrown);
+    assertThat(exec("tiny", "cat /data/file")).isEqualTo("orders");
+    awaitEndOfFinding(NOT_GROWN);
+    kube.kubectl("delete", "deployment/tiny", "pvc/tiny", "--wait=false");
   }
 
   private static int committed(Database database) throws IOException {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** What managed node pools have and do: virtual, Karpenter and full nodes, and mass cordons. */
@@ -45,6 +46,58 @@ final class NodePoolTest extends KubernetesScenario {
         .doesNotContain("0");
     aDrainThatWouldStopWritesIsRefusedUntilItIsOverridden();
     everyNodeIsCordonedAndThenReplaced(single, replicated);
+    theAdviceEmptiesASpotNode(replicated);
+    theAdviceGivesALostMemberAnEmptyVolume();
+  }
+
+  private void theAdviceEmptiesASpotNode(Writer writer) throws Exception {
+    String spot = volumes.nodesOfCopies(writer.volume()).getFirst();
+    kube.kubectl("label", "node", spot, "cloud.google.com/gke-spot=true");
+
+    withPlugin(awaitFinding("ReplicasOnEphemeralNodes").path("command").asText());
+
+    awaitEndOfFinding("ReplicasOnEphemeralNodes");
+    await("the replica has moved", () -> !volumes.nodesOfCopies(writer.volume()).contains(spot));
+    verify(writer);
+    kube.kubectl("label", "node", spot, "cloud.google.com/gke-spot-", "ashlar.io/computeonly-");
+  }
+
+  private void theAdviceGivesALostMemberAnEmptyVolume() throws Exception {
+    kube.apply(
+        """
+        apiVersion: apps/v1
+        kind: StatefulSet
+        metadata: {name: member}
+        spec:
+          selector: {matchLabels: {app: member}}
+          template:
+            metadata: {labels: {app: member}}
+            spec:
+              terminationGracePeriodSeconds: 1
+              containers:
+                - {name: app, image: "busybox:stable", command: [sleep, "3600"], volumeMounts: [{name: data, mountPath: /data}]}
+          volumeClaimTemplates:
+            - metadata: {name: data, labels: {ashlar.io/replicas: "0"}}
+              spec: {storageClassName: ashlar, accessModes: [ReadWriteOnce], resources: {requests: {storage: 128Mi}}}
+        """);
+    await("it writes", () -> shellIn("member-0", "touch /data/old; sync -f /data").isEmpty());
+    String lost = kube.field("pvc/data-member-0", ".spec.volumeName");
+    String node = volumes.nodesOfCopies(lost).getFirst();
+    kube.machine("poweroff", node);
+    kube.kubectl("delete", "node", node);
+    kube.machine("wipe", node);
+    kube.machine("start", node);
+
+    Pattern command = Pattern.compile("'(kubectl -n default delete pvc data-member-0[^']*)'");
+    await("the advice", () -> command.matcher(findings("DataLost").toString()).find());
+    withPlugin(
+        command.matcher(findings("DataLost").toString()).results().toList().getFirst().group(1));
+    kube.kubectl("delete", "pod", "member-0", "--wait=false");
+
+    await(
+        "it runs on an empty volume",
+        () -> shellIn("member-0", "test ! -e /data/old; touch /data/new").isEmpty());
+    await("the loss is not reported", () -> !findings("DataLost").toString().contains(lost));
   }
 
   /** It has no kubelet, like the template from which an autoscaler judges an empty pool. */

@@ -5,20 +5,15 @@ import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_DAEMON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * What the Job controller, the scheduler and Helm make of a failover, an upgrade and a deletion.
- */
+/** What the Job controller and the scheduler make of a failover and an upgrade. */
 @NeedsMachines("powers a node off, and changes the installation")
 @Check(
     name = "workload-controllers",
@@ -28,8 +23,7 @@ final class WorkloadControllersTest extends KubernetesScenario {
   @BeforeEach
   void install() throws Exception {
     if (kube.field("daemonset/ashlar-node", ".metadata.name").isEmpty()) {
-      installation.install(
-          kube.top(), NO_WARM_UP, "node.overlapUpgrades=true", "uninstallProtection.enabled=true");
+      installation.install(kube.top(), NO_WARM_UP, "node.overlapUpgrades=true");
     }
     installation.awaitReady();
   }
@@ -118,34 +112,6 @@ final class WorkloadControllersTest extends KubernetesScenario {
     await(
         "the old pods have ended",
         () -> Collections.disjoint(kube.pods("app.kubernetes.io/component=node"), daemons));
-  }
-
-  /** Flux leaves the release in this state, and needs Helm to end it. */
-  @Test
-  void theGuidesRollbackCancelsARefusedDeletion() throws Exception {
-    Writer writer = new Writer(kube, "kept", false).slowly().start("ashlar", "128Mi");
-    assertThatThrownBy(() -> kube.helm("uninstall", "ashlar")).isInstanceOf(IOException.class);
-    JsonNode release = release();
-    assertThat(release.at("/info/status").asText()).isEqualTo("uninstalling");
-
-    String command =
-        Files.readAllLines(kube.top().resolve("docs/guides/gitops.md")).stream()
-            .filter(line -> line.startsWith("helm -n ashlar rollback"))
-            .findFirst()
-            .orElseThrow();
-    kube.helm(
-        command
-            .replace("helm -n ashlar ", "")
-            .replace("REVISION", release.path("version").asText())
-            .split(" "));
-
-    assertThat(release().at("/info/status").asText()).isEqualTo("deployed");
-    verify(writer);
-    writer.delete();
-  }
-
-  private JsonNode release() throws Exception {
-    return new ObjectMapper().readTree(kube.helm("status", "ashlar", "-o", "json"));
   }
 
   private void upgrade() throws Exception {

@@ -179,7 +179,8 @@ public enum FindingCode {
       ""),
   EXPANSION_FAILED(
       "A volume has grown, but its file system has not.",
-      "Restart the pod. If the finding stays, give the node daemon `CAP_SYS_RESOURCE`.",
+      "Restart the pod. If the finding stays, give the node daemon `CAP_SYS_RESOURCE`, or"
+          + " migrate the claim to another class.",
       ""),
   EXPIRY_PAUSED(
       "Nothing expires, because the time is in doubt or the disks hold volumes without a record.",

@@ -120,8 +120,9 @@ record MountFindings(Cluster cluster, Function<VolumeRecord, String> name) {
               + " 'ashlar volume repair --dry-run'.";
       case EXPANSION_FAILED ->
           "Restart the pod, or unmount and mount the volume, because the file system grows when it"
-              + " is mounted. If the error remains, give the node daemon CAP_SYS_RESOURCE, or move"
-              + " the files to a new claim with 'ashlar migrate'.";
+              + " is mounted. If the error remains, give the node daemon CAP_SYS_RESOURCE, or copy"
+              + " a claim's files to another class with 'ashlar migrate CLAIM --storage-class"
+              + " CLASS'.";
       default ->
           "Follow the error's advice, and any finding about the volume or its node. Otherwise stop"
               + " the volume's pods on that node, and start them again.";

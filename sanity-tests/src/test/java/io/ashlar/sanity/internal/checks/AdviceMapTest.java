@@ -24,13 +24,18 @@ final class AdviceMapTest {
       TOP.resolve("controller/src/main/java/io/ashlar/controller/internal/status");
   private static final Pattern COMMAND =
       Pattern.compile("[\"'`]ashlar ([a-z][-a-z]*(?: [a-z][-a-z]*)?)");
+  private static final Pattern KUBECTL = Pattern.compile("kubectl(?: -n %s)? ([a-z]+ [a-z]+)");
   private static final Pattern ACTION = Pattern.compile("(?m)^    ([A-Z_]+)[,;]$");
   private static final Pattern ONLY_READS =
       Pattern.compile(
           "status|events|support-bundle|volume|backup target"
-              + "|\\w+ (get|list|history|diagnose|export|drills|restores|expiring)");
+              + "|\\w+ (get|list|history|diagnose|export|drills|restores|expiring)"
+              + "|kubectl (get|describe) \\w+|kubectl ashlar preflight");
 
-  /** By the command, as Class#method. */
+  /** The check that requires its administrator to have run the commands of these rows. */
+  private static final String SIMULATION = "cluster-simulation";
+
+  /** By the command, as Class#method or {@link #SIMULATION}. */
   private static Map<String, String> table() throws IOException {
     Map<String, String> tests = new TreeMap<>();
     for (String line : Files.readAllLines(TOP.resolve(TABLE))) {
@@ -49,22 +54,20 @@ final class AdviceMapTest {
   }
 
   @Test
-  void everyPrintedCommandHasARowOrIsAnAction() throws IOException {
+  void everyPrintedCommandHasARow() throws IOException {
     Set<String> printed = new TreeSet<>();
     for (Path file : filesIn(FINDINGS)) {
       String joined = Files.readString(file).replaceAll("\"\\s*\\+\\s*\"", "");
       COMMAND.matcher(joined).results().forEach(it -> printed.add(it.group(1)));
+      KUBECTL.matcher(joined).results().forEach(it -> printed.add("kubectl " + it.group(1)));
     }
     printed.removeIf(ONLY_READS.asMatchPredicate());
-    assertThat(printed).as("the rows of " + TABLE).containsAll(table().keySet());
-
-    printed.removeAll(table().keySet());
     ACTION
         .matcher(Files.readString(FINDINGS.resolve("Action.java")))
         .results()
         .map(it -> it.group(1).toLowerCase(Locale.ROOT).replaceFirst("_", " ").replace('_', '-'))
-        .forEach(printed::remove);
-    assertThat(printed).as("commands that need a row in " + TABLE).isEmpty();
+        .forEach(printed::add);
+    assertThat(table().keySet()).as("the rows of " + TABLE).hasSameElementsAs(printed);
   }
 
   @Test
@@ -72,6 +75,9 @@ final class AdviceMapTest {
     List<Path> sources = new ArrayList<>(filesIn(TOP.resolve("sanity-tests/src/test/java")));
     sources.addAll(filesIn(TOP.resolve("controller/src/test/java")));
     for (String test : table().values()) {
+      if (test.equals(SIMULATION)) {
+        continue;
+      }
       String[] parts = test.split("#", 2);
       assertThat(sources)
           .as(test)
