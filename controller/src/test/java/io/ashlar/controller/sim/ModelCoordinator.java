@@ -136,8 +136,7 @@ final class ModelCoordinator {
         generation.isPresent()
             ? generation.getAsLong() != generationHere() || isAttachedElsewhere()
             : !retained
-                && membership.attachment().isPresent()
-                && (!membership.isMultiAttached() || isAttachedElsewhere());
+                && membership.attachment().filter(it -> !it.node().equals(node.id)).isPresent();
     return revoked || (opened && !membership.names(self.instance()));
   }
 

@@ -42,6 +42,22 @@ final class ObservedHealthTest {
   }
 
   @Test
+  void aVolumeWhosePodNeverStartsIsRepaired() throws Exception {
+    CsiVolume waiting = written("waiting", 1, 1);
+    waiting.attach("node1");
+
+    cluster.act("poweroff", "node2");
+    remove("node2", "disk", "state");
+    start(List.of("node2"));
+    cluster.awaitText("/status", "ashlar node acknowledge-disks node2");
+    cluster.cli("node", "acknowledge-disks", "node2", "--yes");
+
+    cluster.awaitText("/volumes/waiting", "\"state\":\"Healthy\"");
+    assertThat(cluster.cli("volume", "verify", "waiting")).contains("identical");
+    use(waiting, "node1", "check", 1);
+  }
+
+  @Test
   void blankDisksAreALossThatAnOutdatedReplicaCanEnd() throws Exception {
     CsiVolume gone = written("gone", 0, 1);
     CsiVolume stale = written("stale", 1, 2);

@@ -5,12 +5,14 @@ import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
+import io.ashlar.controller.reconcile.internal.MissingCoordinator;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.internal.StandbyCoordinator;
 import io.ashlar.controller.state.internal.Comparison;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.env.Clock;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
@@ -32,13 +34,16 @@ import org.slf4j.LoggerFactory;
  * Opens a coordinator without a front-end while a detached volume needs a resync, a repair of
  * corrupt blocks, an eviction, a comparison or a snapshot change. It waits after a detach, because
  * the next attachment would have to wait for this coordinator's leases; a pending snapshot and
- * corruption, which a backup may be waiting on, skip the wait. Runs on the volume's reconcile
- * thread.
+ * corruption, which a backup may be waiting on, skip the wait. An attached volume gets one too if
+ * its work stays undone, since no pod may have staged it. Runs on the volume's reconcile thread.
  */
 public final class DetachedRepair {
   private static final Logger log = LoggerFactory.getLogger(DetachedRepair.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
+  /** Staging would have to replace a coordinator, so a pod that is starting gets this long. */
+  private static final Duration STAGING_GRACE = Duration.ofMinutes(1);
 
   private final Cluster cluster;
   private final Clock clock;
@@ -46,6 +51,9 @@ public final class DetachedRepair {
   private final ClosePacer pacer;
 
   private final Map<String, Long> detachedSinceNanos = new ConcurrentHashMap<>();
+
+  /** Since when an attached volume has needed work, or since its node was last asked. */
+  private final Map<String, Long> neededSinceNanos = new ConcurrentHashMap<>();
 
   /** The coordinator that each volume's node was last asked to close. */
   private final Map<String, Closing> closing = new ConcurrentHashMap<>();
@@ -77,14 +85,35 @@ public final class DetachedRepair {
 
   /** Whether the volume needs work, now or after the delay. */
   public boolean wanted(VolumeRecord record) {
-    boolean detached = record.exists() && record.membership().attachment().isEmpty();
-    if (!detached || record.operations().fencing().isPresent()) {
-      reset(key(record.id()));
+    String key = key(record.id());
+    if (!record.exists() || record.operations().fencing().isPresent()) {
+      reset(key);
       return false;
     }
-    detachedSinceNanos.putIfAbsent(key(record.id()), clock.nanos());
+    if (record.membership().attachment().isPresent()) {
+      return isWantedWhileAttached(key, record);
+    }
+    neededSinceNanos.remove(key);
+    detachedSinceNanos.putIfAbsent(key, clock.nanos());
     return needsCoordinator(record)
         || (record.membership().coordinator().isPresent() && !isRetained(record));
+  }
+
+  /** The record cannot tell: it still names a coordinator that has ended with its node. */
+  private boolean isWantedWhileAttached(String key, VolumeRecord record) {
+    NodeId node = record.membership().attachment().orElseThrow().node();
+    // An operation that has attached the volume opens the coordinator itself.
+    if (!needsCoordinator(record)
+        || !cluster.nodes().isReachable(node)
+        || !Exclusion.stagesOf(record).isEmpty()
+        || cluster.health().quarantine(record).isPresent()) {
+      reset(key);
+      return false;
+    }
+    detachedSinceNanos.remove(key);
+    closing.remove(key);
+    neededSinceNanos.putIfAbsent(key, clock.nanos());
+    return true;
   }
 
   /** A standby's coordinator waits for the next increment, which runs beside an in-sync replica. */
@@ -110,6 +139,7 @@ public final class DetachedRepair {
 
   private void reset(String key) {
     detachedSinceNanos.remove(key);
+    neededSinceNanos.remove(key);
     closing.remove(key);
   }
 
@@ -153,6 +183,9 @@ public final class DetachedRepair {
   }
 
   public Step step(VolumeRecord record) {
+    if (record.membership().attachment().isPresent()) {
+      return openOnAttachedNode(record);
+    }
     long sinceNanos = detachedSinceNanos.getOrDefault(key(record.id()), clock.nanos());
     Duration left = delay.minusNanos(clock.nanos() - sinceNanos);
     boolean urgent =
@@ -180,6 +213,17 @@ public final class DetachedRepair {
     } catch (AgentException failed) {
       return Step.after(POLL_INTERVAL, "%s", failed.getMessage());
     }
+  }
+
+  private Step openOnAttachedNode(VolumeRecord record) {
+    long sinceNanos = neededSinceNanos.getOrDefault(key(record.id()), clock.nanos());
+    Duration left = STAGING_GRACE.minusNanos(clock.nanos() - sinceNanos);
+    if (!left.isPositive()) {
+      MissingCoordinator.open(cluster, record);
+      neededSinceNanos.put(key(record.id()), clock.nanos());
+      left = STAGING_GRACE;
+    }
+    return Step.after(left, "the attached node's coordinator has work to do");
   }
 
   /**
