@@ -9,10 +9,14 @@ import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** What managed node pools have and do: virtual, Karpenter and full nodes, and mass cordons. */
 @NeedsMachines("powers nodes off")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Check(
     name = "83-node-pool",
     needs = Need.KUBERNETES,
@@ -21,6 +25,7 @@ final class NodePoolTest extends KubernetesScenario {
   private static final String GUARDS = "ashlar.io/drain-guard";
 
   @Test
+  @Order(1)
   void aManagedNodePoolIsUsedAndUpgraded() throws Exception {
     kube.kubectl("label", "node", "worker3", "karpenter.sh/nodepool=default");
     addVirtualNode();
@@ -46,11 +51,21 @@ final class NodePoolTest extends KubernetesScenario {
         .doesNotContain("0");
     aDrainThatWouldStopWritesIsRefusedUntilItIsOverridden();
     everyNodeIsCordonedAndThenReplaced(single, replicated);
-    theAdviceEmptiesASpotNode(replicated);
-    theAdviceGivesALostMemberAnEmptyVolume();
+    for (Writer writer : List.of(single, replicated)) {
+      writer.delete();
+    }
+    kube.kubectl("delete", "deployment/detached", "pvc/detached");
   }
 
-  private void theAdviceEmptiesASpotNode(Writer writer) throws Exception {
+  @Test
+  @Order(2)
+  void theAdviceEmptiesASpotNode() throws Exception {
+    ensureInstalled();
+    // Only a cluster that was installed without these defaults keeps replicas on spot nodes.
+    kube.kubectl("delete", "ashlarcluster/defaults");
+    kube.kubectl("delete", "pods", "-l", "app.kubernetes.io/component=controller");
+    installation.awaitReady();
+    Writer writer = new Writer(kube, "spot", false).slowly().start("ashlar", "128Mi");
     String spot = volumes.nodesOfCopies(writer.volume()).getFirst();
     kube.kubectl("label", "node", spot, "cloud.google.com/gke-spot=true");
 
@@ -60,9 +75,13 @@ final class NodePoolTest extends KubernetesScenario {
     await("the replica has moved", () -> !volumes.nodesOfCopies(writer.volume()).contains(spot));
     verify(writer);
     kube.kubectl("label", "node", spot, "cloud.google.com/gke-spot-", "ashlar.io/computeonly-");
+    writer.delete();
   }
 
-  private void theAdviceGivesALostMemberAnEmptyVolume() throws Exception {
+  @Test
+  @Order(3)
+  void theAdviceGivesALostMemberAnEmptyVolume() throws Exception {
+    ensureInstalled();
     kube.apply(
         """
         apiVersion: apps/v1
