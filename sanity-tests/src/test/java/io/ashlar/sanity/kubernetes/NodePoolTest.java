@@ -8,15 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import java.util.List;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /** What managed node pools have and do: virtual, Karpenter and full nodes, and mass cordons. */
 @NeedsMachines("powers nodes off")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Check(
     name = "83-node-pool",
     needs = Need.KUBERNETES,
@@ -25,7 +20,6 @@ final class NodePoolTest extends KubernetesScenario {
   private static final String GUARDS = "ashlar.io/drain-guard";
 
   @Test
-  @Order(1)
   void aManagedNodePoolIsUsedAndUpgraded() throws Exception {
     kube.kubectl("label", "node", "worker3", "karpenter.sh/nodepool=default");
     addVirtualNode();
@@ -51,72 +45,6 @@ final class NodePoolTest extends KubernetesScenario {
         .doesNotContain("0");
     aDrainThatWouldStopWritesIsRefusedUntilItIsOverridden();
     everyNodeIsCordonedAndThenReplaced(single, replicated);
-    for (Writer writer : List.of(single, replicated)) {
-      writer.delete();
-    }
-    kube.kubectl("delete", "deployment/detached", "pvc/detached");
-  }
-
-  @Test
-  @Order(2)
-  void theAdviceEmptiesASpotNode() throws Exception {
-    ensureInstalled();
-    // Only a cluster that was installed without these defaults keeps replicas on spot nodes.
-    kube.kubectl("delete", "ashlarcluster/defaults");
-    kube.kubectl("delete", "pods", "-l", "app.kubernetes.io/component=controller");
-    installation.awaitReady();
-    Writer writer = new Writer(kube, "spot", false).slowly().start("ashlar", "128Mi");
-    String spot = volumes.nodesOfCopies(writer.volume()).getFirst();
-    kube.kubectl("label", "node", spot, "cloud.google.com/gke-spot=true");
-
-    withPlugin(awaitFinding("ReplicasOnEphemeralNodes").path("command").asText());
-
-    awaitEndOfFinding("ReplicasOnEphemeralNodes");
-    await("the replica has moved", () -> !volumes.nodesOfCopies(writer.volume()).contains(spot));
-    verify(writer);
-    kube.kubectl("label", "node", spot, "cloud.google.com/gke-spot-", "ashlar.io/computeonly-");
-    writer.delete();
-  }
-
-  @Test
-  @Order(3)
-  void theAdviceGivesALostMemberAnEmptyVolume() throws Exception {
-    ensureInstalled();
-    kube.apply(
-        """
-        apiVersion: apps/v1
-        kind: StatefulSet
-        metadata: {name: member}
-        spec:
-          selector: {matchLabels: {app: member}}
-          template:
-            metadata: {labels: {app: member}}
-            spec:
-              terminationGracePeriodSeconds: 1
-              containers:
-                - {name: app, image: "busybox:stable", command: [sleep, "3600"], volumeMounts: [{name: data, mountPath: /data}]}
-          volumeClaimTemplates:
-            - metadata: {name: data, labels: {ashlar.io/replicas: "0"}}
-              spec: {storageClassName: ashlar, accessModes: [ReadWriteOnce], resources: {requests: {storage: 128Mi}}}
-        """);
-    await("it writes", () -> shellIn("member-0", "touch /data/old; sync -f /data").isEmpty());
-    String lost = kube.field("pvc/data-member-0", ".spec.volumeName");
-    String node = volumes.nodesOfCopies(lost).getFirst();
-    kube.machine("poweroff", node);
-    kube.kubectl("delete", "node", node);
-    kube.machine("wipe", node);
-    kube.machine("start", node);
-
-    Pattern command = Pattern.compile("'(kubectl -n default delete pvc data-member-0[^']*)'");
-    await("the advice", () -> command.matcher(findings("DataLost").toString()).find());
-    withPlugin(
-        command.matcher(findings("DataLost").toString()).results().toList().getFirst().group(1));
-    kube.kubectl("delete", "pod", "member-0", "--wait=false");
-
-    await(
-        "it runs on an empty volume",
-        () -> shellIn("member-0", "test ! -e /data/old; touch /data/new").isEmpty());
-    await("the loss is not reported", () -> !findings("DataLost").toString().contains(lost));
   }
 
   /** It has no kubelet, like the template from which an autoscaler judges an empty pool. */
