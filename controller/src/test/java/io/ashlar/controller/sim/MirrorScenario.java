@@ -294,10 +294,12 @@ final class MirrorScenario {
       standby.await("a warning", it -> it.stuck() && it.message().contains("--resync"));
     }
     standby.request(it -> it.demote(NAME, true));
-    disturb(standby);
+    // The backup that an outage interrupts can expire, which leaves the standby without a base.
+    boolean mayLoseBase = disturb(standby) == Fault.TARGET_OUTAGE;
     standby.awaitFreshData(primary);
     Violation.require(
         !onlyChanges
+            || mayLoseBase
             || standby.site.world.counters.getOrDefault("standbys_rewritten", 0L) == downloads,
         "a former primary downloads everything");
   }
