@@ -205,7 +205,7 @@ record LossChoices(Cluster cluster, Optional<Catalog> backups) {
     if (MemberGroup.of(volume).isPresent() && volume.spec().claim().isPresent()) {
       var claim = volume.spec().claim().get();
       warning +=
-          " If its application copies the data from its other members, give this one an empty volume: run 'kubectl -n %s delete pvc %s --wait=false', and then delete its pod."
+          " If its application copies the data from its other members, give this one an empty volume: run 'kubectl -n %s delete pvc %s --wait=false', delete its pod, and then delete this volume."
               .formatted(claim.namespace(), claim.name());
     }
     return Action.Verb.VOLUME_DELETE.with(volume.id()).warning(warning);
