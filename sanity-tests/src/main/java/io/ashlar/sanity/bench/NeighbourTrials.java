@@ -58,8 +58,7 @@ final class NeighbourTrials {
     if (remote == null) {
       DevCluster cluster = testbed.cluster(subject);
       CsiVolume volume =
-          Testbed.volume(
-              cluster, subject + "-remote", testbed.sizeBytes(), subject.replicas, CsiVolume.BLOCK);
+          testbed.placedVolume(subject, subject + "-remote", testbed.sizeBytes(), CsiVolume.BLOCK);
       volume.unmount(CLIENT);
       volume.detach(CLIENT);
       volume.attach(OTHER_CLIENT);
