@@ -23,8 +23,8 @@ final class History {
   private static final Pattern TRAILER =
       Pattern.compile("Passed: ([^/ ]+)(/\\w+)? ([0-9]{1,9}|-) (\\S+)(?: cpu=([0-9]{1,9}))? *");
 
-  /** Two such checks together leave a machine of two cores idle for half of the time. */
-  private static final double WAITING_CORES_MAX = 0.5;
+  /** Two such checks fit on two cores. */
+  private static final double WAITING_CORES_MAX = 1.0;
 
   /**
    * @param age how many commits are newer

@@ -289,8 +289,8 @@ final class VerifyTest {
     git(
         "commit -q --allow-empty -m 'b\n\n"
             + "Passed: a 60 - cpu=20\n"
-            + "Passed: b 60 - cpu=30\n"
-            + "Passed: new 60 - cpu=31'");
+            + "Passed: b 60 - cpu=60\n"
+            + "Passed: new 60 - cpu=61'");
     tree.run("mkfifo meeting");
     assertThat(verify("new a b"))
         .contains("3 checks, roughly 2 min")
