@@ -58,7 +58,8 @@ final class NeighbourTrials {
     if (remote == null) {
       DevCluster cluster = testbed.cluster(subject);
       CsiVolume volume =
-          testbed.placedVolume(subject, subject + "-remote", testbed.sizeBytes(), CsiVolume.BLOCK);
+          Testbed.volume(
+              cluster, subject + "-remote", testbed.sizeBytes(), subject.replicas, CsiVolume.BLOCK);
       volume.unmount(CLIENT);
       volume.detach(CLIENT);
       volume.attach(OTHER_CLIENT);

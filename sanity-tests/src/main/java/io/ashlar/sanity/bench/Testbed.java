@@ -307,16 +307,7 @@ final class Testbed implements AutoCloseable {
   /** Provisions a volume as for a pod on the client node, and returns the pod's path. */
   private Path volume(Subject subject, String name, long bytes, String use)
       throws IOException, InterruptedException {
-    return placedVolume(subject, name, bytes, use).target(CLIENT);
-  }
-
-  /**
-   * Two replicas are always on the same nodes, or subjects would meet their neighbours by chance.
-   */
-  CsiVolume placedVolume(Subject subject, String name, long bytes, String use)
-      throws IOException, InterruptedException {
-    List<String> nodes = subject.replicas == 2 ? List.of(CLIENT, OTHERS.getLast()) : List.of();
-    return volume(cluster(subject), name, bytes, subject.replicas, use, Map.of(), nodes);
+    return volume(cluster(subject), name, bytes, subject.replicas, use).target(CLIENT);
   }
 
   static CsiVolume volume(DevCluster cluster, String name, long bytes, int replicas, String use)
@@ -332,25 +323,7 @@ final class Testbed implements AutoCloseable {
       String use,
       Map<String, String> parameters)
       throws IOException, InterruptedException {
-    return volume(cluster, name, bytes, replicas, use, parameters, List.of());
-  }
-
-  private static Topology topology(String node) {
-    return Topology.newBuilder().putSegments("topology.ashlar.io/node", node).build();
-  }
-
-  /**
-   * @param nodes where its replicas may be; empty for anywhere
-   */
-  private static CsiVolume volume(
-      DevCluster cluster,
-      String name,
-      long bytes,
-      int replicas,
-      String use,
-      Map<String, String> parameters,
-      List<String> nodes)
-      throws IOException, InterruptedException {
+    Topology client = Topology.newBuilder().putSegments("topology.ashlar.io/node", CLIENT).build();
     CsiVolume volume =
         CsiVolume.create(
             cluster,
@@ -361,9 +334,7 @@ final class Testbed implements AutoCloseable {
                 .putAllParameters(parameters)
                 .putParameters("ashlar.io/replicas", Integer.toString(replicas - 1))
                 .setAccessibilityRequirements(
-                    TopologyRequirement.newBuilder()
-                        .addPreferred(topology(CLIENT))
-                        .addAllRequisite(nodes.stream().map(Testbed::topology).toList())));
+                    TopologyRequirement.newBuilder().addPreferred(client)));
     String node = new Copies(cluster, volume.id()).holder(List.of(CLIENT));
     volume.attach(node);
     volume.mount(node);
