@@ -277,8 +277,12 @@ final class TourTest {
   @Visits(RESTORES)
   void anIncrementalBackupRestores() throws Exception {
     tour.create("saved", "");
+    // Without data that stays, the second backup would replace the first instead of adding to it.
+    sh("head -c 12M /dev/urandom >mnt/saved/unchanged; sync -f mnt/saved");
     sh("ashlar backup create first --volume saved --target offsite");
-    String second = tour.write("node1", "saved");
+    // In place, so that both backups have these blocks.
+    sh("head -c 2M /dev/urandom | dd of=mnt/saved/data bs=1M conv=notrunc,fsync status=none");
+    String second = tour.checksum("node1", "saved");
     sh("ashlar backup create second --volume saved --target offsite");
     tour.write("node1", "saved");
     sh("ashlar volume unmount saved; ashlar backup restore second data-restored --wait");
