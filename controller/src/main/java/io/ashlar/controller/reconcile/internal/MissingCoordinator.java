@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An attached volume has no coordinator until it is staged, which may be never. Snapshots, backups,
- * repairs and comparisons then need a maintenance coordinator, which staging replaces.
+ * An attached volume has no coordinator until it is staged, which may be never. Snapshots and
+ * backups then need a maintenance coordinator, which staging replaces.
  */
 public final class MissingCoordinator {
   private static final Logger log = LoggerFactory.getLogger(MissingCoordinator.class);

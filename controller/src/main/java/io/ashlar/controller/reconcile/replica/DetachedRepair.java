@@ -5,7 +5,6 @@ import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
-import io.ashlar.controller.reconcile.internal.MissingCoordinator;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeKeys;
@@ -218,12 +217,17 @@ public final class DetachedRepair {
   private Step openOnAttachedNode(VolumeRecord record) {
     long sinceNanos = neededSinceNanos.getOrDefault(key(record.id()), clock.nanos());
     Duration left = STAGING_GRACE.minusNanos(clock.nanos() - sinceNanos);
-    if (!left.isPositive()) {
-      MissingCoordinator.open(cluster, record);
-      neededSinceNanos.put(key(record.id()), clock.nanos());
-      left = STAGING_GRACE;
+    if (left.isPositive()) {
+      return Step.after(left, "the attached node's coordinator has work to do");
     }
-    return Step.after(left, "the attached node's coordinator has work to do");
+    neededSinceNanos.put(key(record.id()), clock.nanos());
+    NodeId node = record.membership().attachment().orElseThrow().node();
+    try {
+      cluster.agents().openCoordinator(node, record.id());
+      return Step.after(STAGING_GRACE, "a coordinator is open on %s", node);
+    } catch (AgentException failed) {
+      return Step.after(STAGING_GRACE, "%s", failed.getMessage());
+    }
   }
 
   /**
