@@ -5,6 +5,8 @@ import static io.ashlar.controller.sim.MirrorSide.NAME;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.mirror.MirrorStatus;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.internal.MirrorRecord;
 import io.ashlar.controller.state.backup.internal.MirrorRecord.Phase;
 import io.ashlar.controller.state.backup.internal.MirrorSpec;
@@ -294,13 +296,22 @@ final class MirrorScenario {
       standby.await("a warning", it -> it.stuck() && it.message().contains("--resync"));
     }
     standby.request(it -> it.demote(NAME, true));
-    // The backup that an outage interrupts can expire, which leaves the standby without a base.
-    boolean mayLoseBase = disturb(standby) == Fault.TARGET_OUTAGE;
+    List<String> interrupted =
+        disturb(standby) == Fault.TARGET_OUTAGE ? backupsBeingApplied() : List.of();
     standby.awaitFreshData(primary);
+    // A half-applied backup that has expired leaves the standby without a base.
+    boolean lostBase = !target.manifests.keySet().containsAll(interrupted);
     Violation.require(
         !onlyChanges
-            || mayLoseBase
+            || lostBase
             || standby.site.world.counters.getOrDefault("standbys_rewritten", 0L) == downloads,
         "a former primary downloads everything");
+  }
+
+  private List<String> backupsBeingApplied() {
+    return standby.site.world.records().stream()
+        .flatMap(it -> RestoreChanges.unfinished(it).flatMap(Restore::applying).stream())
+        .map(Restore.Applying::backup)
+        .toList();
   }
 }
