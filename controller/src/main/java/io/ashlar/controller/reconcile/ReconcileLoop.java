@@ -112,6 +112,7 @@ public final class ReconcileLoop implements AutoCloseable {
     running--;
     switch (step) {
       case Step.Done _ -> problems.remove(lane.key);
+      case Step.After after when after.problem().isEmpty() -> problems.remove(lane.key);
       case Step.After after -> problems.put(lane.key, after.problem());
       case Step.Again _ -> {}
     }

@@ -10,7 +10,7 @@ public sealed interface Step {
   /** The record changed: requeue immediately. */
   record Again() implements Step {}
 
-  /** Requeue after a delay; {@code problem} says what the volume waits for. */
+  /** Requeue after a delay; {@code problem} says what the volume waits for, or is empty. */
   record After(Duration delay, String problem) implements Step {}
 
   Step DONE = new Done();
@@ -25,7 +25,8 @@ public sealed interface Step {
       return one;
     }
     Duration delay = first.delay.compareTo(second.delay) < 0 ? first.delay : second.delay;
-    return new After(delay, first.problem + "; " + second.problem);
+    String separator = first.problem.isEmpty() || second.problem.isEmpty() ? "" : "; ";
+    return new After(delay, first.problem + separator + second.problem);
   }
 
   static Step after(Duration delay, String format, Object... arguments) {

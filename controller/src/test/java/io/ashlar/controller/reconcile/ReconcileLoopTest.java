@@ -54,6 +54,19 @@ final class ReconcileLoopTest {
   }
 
   @Test
+  void aWaitWithoutAProblemEndsTheEarlierProblem() throws InterruptedException {
+    Step silent = new Step.After(Duration.ofMinutes(1), "");
+    Step waiting = Step.sooner(Step.after(Duration.ofMinutes(1), "waiting"), silent);
+    try (ReconcileLoop loop =
+        new ReconcileLoop("test", _ -> runs.incrementAndGet() == 1 ? waiting : silent)) {
+      loop.kick("a");
+      await(() -> loop.problem("a").equals(Optional.of("waiting")));
+      loop.kick("a");
+      await(() -> loop.problem("a").isEmpty());
+    }
+  }
+
+  @Test
   void aKickEndsAWaitAndTheProblemIsForgottenWhenDone() throws InterruptedException {
     try (ReconcileLoop loop =
         new ReconcileLoop(

@@ -218,13 +218,13 @@ public final class DetachedRepair {
     long sinceNanos = neededSinceNanos.getOrDefault(key(record.id()), clock.nanos());
     Duration left = STAGING_GRACE.minusNanos(clock.nanos() - sinceNanos);
     if (left.isPositive()) {
-      return Step.after(left, "the attached node's coordinator has work to do");
+      return new Step.After(left, ""); // usually a pod's coordinator is doing the work
     }
     neededSinceNanos.put(key(record.id()), clock.nanos());
     NodeId node = record.membership().attachment().orElseThrow().node();
     try {
       cluster.agents().openCoordinator(node, record.id());
-      return Step.after(STAGING_GRACE, "a coordinator is open on %s", node);
+      return new Step.After(STAGING_GRACE, "");
     } catch (AgentException failed) {
       return Step.after(STAGING_GRACE, "%s", failed.getMessage());
     }
