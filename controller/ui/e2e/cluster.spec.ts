@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { mkdtempSync } from "node:fs";
 import { expect, type Page } from "@playwright/test";
 import { button, navigate, region, screenshot, submit, test } from "./fixtures";
-import { ashlar, cluster, openVolume, SLOW, setting, signIn } from "./realCluster";
+import { ashlar, cluster, openVolume, runOn, SLOW, setting, signIn } from "./realCluster";
 
 const MARKUP = "<img src=x onerror=alert(1)>";
 
@@ -149,6 +149,9 @@ test("predicts a power-off, then shows the volume degrade and recover", async ({
   await screenshot(page, "cluster-overview");
   await page.goBack();
 
+  // The rate limit acts between parts of 32 MiB, so a smaller resync would end before it has an estimate.
+  const device = setting("DATABASE_DEVICE");
+  await runOn("node1", "dd", "if=/dev/urandom", `of=${device}`, "bs=1M", "count=48", "oflag=direct");
   await cluster("start", "node3");
   await expect(page.getByRole("progressbar", { name: "Resync to node3" })).toContainText("left", SLOW);
   await screenshot(page, "cluster-resync");

@@ -15,6 +15,9 @@ export function setting(name: string): string {
 export const cluster = (...words: string[]) =>
   promisify(execFile)("../../deploy/dev/cluster", [...words, "--dir", setting("ASHLAR_DEV_DIR")]);
 
+export const runOn = (node: string, ...words: string[]) =>
+  promisify(execFile)("../../deploy/dev/cluster", ["exec", "--dir", setting("ASHLAR_DEV_DIR"), node, ...words]);
+
 export const ashlar = (...words: string[]) => promisify(execFile)("../../deploy/launch", words);
 
 export async function signIn(page: Page, token = setting("ADMIN_TOKEN")) {

@@ -43,10 +43,16 @@ final class WebUiTest {
   void anOperatorRunsTheClusterFromABrowser() throws Exception {
     TestCluster cluster = TestCluster.start(3, "--zones", "3");
     enableHttps(cluster);
-    createVolumes(cluster);
+    CsiVolume database = createVolumes(cluster);
     CsiVolume ledger = createOverwrittenVolume(cluster);
     // The node that the test restarts resyncs slowly enough for its progress to be seen.
-    assertThat(runBrowser(cluster, "cluster.spec", "--resync-rate=1M"))
+    Map<String, String> settings =
+        Map.of(
+            "ASHLAR_NODE_FLAGS",
+            "--resync-rate=2M",
+            "DATABASE_DEVICE",
+            database.target("node1").toString());
+    assertThat(runBrowser(cluster, "cluster.spec", settings))
         .as("exit code of Playwright")
         .isZero();
     assertThat(use(cluster, ledger, "head -c 4 \"$0\""))
@@ -77,7 +83,9 @@ final class WebUiTest {
             .inheritIO()
             .start();
 
-    assertThat(runBrowser(cluster, "recovery.spec", "")).as("exit code of Playwright").isZero();
+    assertThat(runBrowser(cluster, "recovery.spec", Map.of()))
+        .as("exit code of Playwright")
+        .isZero();
 
     assertThat(writer.isAlive()).as("the writer has seen no error").isTrue();
   }
@@ -130,7 +138,7 @@ final class WebUiTest {
         "--api-users-file=" + users);
   }
 
-  private static void createVolumes(TestCluster cluster) throws Exception {
+  private static CsiVolume createVolumes(TestCluster cluster) throws Exception {
     SampleVolumes volumes = SampleVolumes.on(cluster);
     CsiVolume database = volumes.claim("shop", "postgres", 256 * MIB, 2);
     CsiVolume queue = volumes.claim("payments", "queue", 256 * MIB, 1);
@@ -141,6 +149,7 @@ final class WebUiTest {
     volumes.fill(queue, "node2", 48 * MIB);
     volumes.load(database, "node1", 96 * MIB, 120);
     volumes.load(queue, "node2", 48 * MIB, 30);
+    return database;
   }
 
   private CsiVolume createOverwrittenVolume(TestCluster cluster) throws Exception {
@@ -174,7 +183,8 @@ final class WebUiTest {
    * The browser shares the controller's network namespace, from which only the cluster is
    * reachable.
    */
-  private int runBrowser(TestCluster cluster, String spec, String nodeFlags) throws Exception {
+  private int runBrowser(TestCluster cluster, String spec, Map<String, String> settings)
+      throws Exception {
     ProcessBuilder playwright =
         new ProcessBuilder(
             "nsenter",
@@ -201,7 +211,7 @@ final class WebUiTest {
                 viewerToken,
                 "TENANT_TOKEN",
                 tenantToken));
-    playwright.environment().put("ASHLAR_NODE_FLAGS", nodeFlags);
+    playwright.environment().putAll(settings);
     return playwright
         .directory(TOP.resolve("controller/ui").toFile())
         .inheritIO()
