@@ -42,7 +42,16 @@ spec:
           envFrom: [{secretRef: {name: ashlar-backup}}]
           lifecycle:
             postStart:
-              exec: {command: [sh, -c, "echo s3.bucket.create -name backups | weed shell"]}
+              exec:
+                command:
+                  - sh
+                  - -c
+                  # The shell exits with 0 even if the server is not ready, so the list decides.
+                  - |
+                    until echo s3.bucket.list | weed shell | grep backups; do
+                      sleep 1
+                      echo s3.bucket.create -name backups | weed shell
+                    done
           ports: [{name: s3, containerPort: 8333}]
           readinessProbe:
             httpGet: {path: /healthz, port: s3}
