@@ -38,6 +38,10 @@ enum Cell {
   REBUILD("Building a replica", "MiB/s"),
   RANDOM_REBUILD("Building a replica of randomly written 8 KiB pages", "MiB/s"),
   FULL_WRITE("4 KiB random write, QD32, pool 80% full", "IOPS"),
+  AGED_READ_1("4 KiB random read, QD1, aged with snapshots", "IOPS"),
+  AGED_READ_32("4 KiB random read, QD32, aged with snapshots", "IOPS"),
+  AGED_SYNC_1("4 KiB write + fdatasync, aged with snapshots", "IOPS"),
+  AGED_SYNC_32("4 KiB O_DSYNC write, QD32, aged with snapshots", "IOPS"),
   POOL_READ("Busiest pool thread, per 4 KiB read", "µs"),
   POOL_WRITE("Busiest pool thread, per 4 KiB write", "µs"),
   POOL_LARGE_WRITE("Busiest pool thread, per 1 MiB write", "µs"),
@@ -83,6 +87,9 @@ enum Cell {
       return subject == Subject.ASHLAR_3
           || (subject == Subject.RELEASE_3 && this != GAP_OWN_TAKEOVER);
     }
+    if (hasAgedVolume()) {
+      return subject.isVolume() && subject.replicas == 3;
+    }
     if (hasNeighbour() && this != PGBENCH_BESIDE_BULK) {
       return subject == Subject.RAW || (subject.isVolume() && subject.replicas == 3);
     }
@@ -122,6 +129,11 @@ enum Cell {
     return compareTo(COMMIT_ALONE) >= 0 && compareTo(PGBENCH_BESIDE_BULK) <= 0;
   }
 
+  /** Whether it runs on an {@link AgedVolume}. */
+  boolean hasAgedVolume() {
+    return compareTo(AGED_READ_1) >= 0 && compareTo(AGED_SYNC_32) <= 0;
+  }
+
   /** Whether {@link GapTrials} has it. */
   boolean isGap() {
     return compareTo(GAP_PEER_STOP) >= 0;
@@ -150,14 +162,16 @@ enum Cell {
   /** The cell that this one is a fraction of, on the same subject. */
   Optional<Cell> baseline() {
     return switch (this) {
-      case READ_BESIDE_SYNC, NEIGHBOUR -> Optional.of(READ_1);
+      case READ_BESIDE_SYNC, NEIGHBOUR, AGED_READ_1 -> Optional.of(READ_1);
+      case AGED_SYNC_1 -> Optional.of(SYNC_1);
+      case AGED_SYNC_32 -> Optional.of(SYNC_32);
       case COMMIT_BESIDE_BULK, COMMIT_BESIDE_REMOTE_BULK, COMMIT_BESIDE_REMOTE_RANDOM ->
           Optional.of(COMMIT_ALONE);
       case BULK_BESIDE_COMMITS -> Optional.of(BULK_ALONE);
       case RANDOM_BESIDE_COMMITS -> Optional.of(RANDOM_ALONE);
       case PGBENCH_BESIDE_BULK -> Optional.of(PGBENCH_1);
       case RANDOM_REBUILD -> Optional.of(REBUILD);
-      case WIDE_READ, LINKED_READ, CHAIN_READ -> Optional.of(READ_32);
+      case WIDE_READ, LINKED_READ, CHAIN_READ, AGED_READ_32 -> Optional.of(READ_32);
       case WIDE_WRITE -> Optional.of(WRITE_32);
       default -> Optional.empty();
     };

@@ -362,6 +362,7 @@ public final class PodBenchMain implements Callable<Integer> {
       if (entry.subject.isVolume()
           && !entry.cell.isCost()
           && entry.cell != Cell.FULL_WRITE
+          && !entry.cell.hasAgedVolume()
           && !failed.contains(entry.subject)) {
         Path report = out.resolve(line("profile-%s-%s.txt", entry.subject, entry.cell));
         progress("writing " + report);

@@ -234,6 +234,14 @@ final class Testbed implements AutoCloseable {
     return filled(subject, subject + "-sequential");
   }
 
+  Target agedVolume(Subject subject) throws IOException, InterruptedException {
+    String name = subject + "-aged-volume";
+    if (!targets.containsKey(name)) {
+      targets.put(name, AgedVolume.create(this, subject));
+    }
+    return targets.get(name);
+  }
+
   private Target filled(Subject subject, String name) throws IOException, InterruptedException {
     DevCluster cluster = cluster(subject);
     if (!targets.containsKey(name)) {

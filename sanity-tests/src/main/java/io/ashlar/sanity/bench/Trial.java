@@ -37,6 +37,11 @@ interface Trial {
           subject.isVolume()
               ? testbed.large(subject).nearlyFull()
               : prepare(testbed, Cell.WRITE_32, subject);
+      case AGED_READ_1 -> aged(testbed, subject, Workload.RANDOM_READ_1, List.of());
+      case AGED_READ_32 -> aged(testbed, subject, Workload.RANDOM_READ_32, List.of());
+      case AGED_SYNC_1 -> aged(testbed, subject, Workload.RANDOM_WRITE_1, flushEachWrite(subject));
+      case AGED_SYNC_32 ->
+          aged(testbed, subject, Workload.RANDOM_WRITE_32, List.of("--sync=dsync"));
       case POOL_READ -> testbed.costs(subject).busiestPoolThread(Workload.RANDOM_READ_32);
       case POOL_WRITE -> testbed.costs(subject).busiestPoolThread(Workload.RANDOM_WRITE_32);
       case POOL_LARGE_WRITE -> testbed.costs(subject).busiestPoolThread(Workload.SEQUENTIAL_WRITE);
@@ -73,6 +78,13 @@ interface Trial {
       throws IOException, InterruptedException {
     Target target = testbed.target(subject);
     return seconds -> Bench.measure(workload, target, testbed.sizeBytes(), seconds, options);
+  }
+
+  private static Trial aged(
+      Testbed testbed, Subject subject, Workload workload, List<String> options)
+      throws IOException, InterruptedException {
+    Target target = testbed.agedVolume(subject);
+    return seconds -> Bench.measure(workload, target, AgedVolume.bytes(testbed), seconds, options);
   }
 
   private static Trial scan(Target target, long bytes) {
