@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 @NeedsMachines("controls which images the nodes have")
 @Check(
     name = "84-helm-upgrade",
-    needs = Need.KUBERNETES,
+    needs = {Need.KUBERNETES, Need.PACKAGES},
     kubernetes = "--plain",
     covers = UPGRADES,
     paths = "^deploy/(helm|manifests|examples)/")
@@ -28,7 +28,7 @@ final class HelmUpgradeTest extends KubernetesScenario {
 
   /** The cluster has no registry: a node that lacks the image stands for one that pulls slowly. */
   private static final String NEXT_VALUES =
-      NO_WARM_UP + ",image.pullPolicy=Never,image.name=" + NEXT;
+      warmUpOnlyIfLarge("image.pullPolicy=Never,image.name=" + NEXT);
 
   private static final String TIMEOUT = "--timeout=10m";
   private static final String RISEN = "%1$d of %1$d".formatted(FeatureLevel.SUPPORTED);
