@@ -69,7 +69,8 @@ final class MachineAccidentsTest extends AccidentScenario {
     run("cp", kube.onNode(node, POOL_FILE).toString(), kube.onNode(spare, POOL_FILE).toString());
     kube.machine("start", spare);
     String adopt = page.next("node adopt");
-    await("status names the command", () -> status().contains(adopt));
+    await("status advises the adoption", () -> status().contains("node adopt"));
+    assertThat(terminal.run("kubectl ashlar status || true")).contains(adopt);
     terminal.run(adopt);
     await("the volume recovers", () -> status().startsWith("OK"));
     terminal.run(page.next("status"));
