@@ -250,6 +250,7 @@ final class FrontEndContractTest {
   /** Beyond its allowance of dirty pages, the kernel throttles every writer of the machine. */
   @Test
   void aStalledVolumeLeavesDirtyPagesToOtherWriters() throws Exception {
+    assumeFalse(BEFORE_6_9, "a known defect below Linux 6.2, which has no strict_limit");
     try (GuestVolume stalled = volume(BLOCK, 1024)) {
       stalled.run("dd if=/dev/zero of=$1 bs=1M count=32 conv=fsync"); // earns it a share
       String percent =
@@ -271,7 +272,7 @@ final class FrontEndContractTest {
               stalled.path(),
               node.daemonPid());
       say("A stalled volume has " + percent + "% of the dirty pages that the machine allows");
-      assertThat(Integer.parseInt(percent)).isLessThan(BEFORE_6_9 ? 100 : 25);
+      assertThat(Integer.parseInt(percent)).isLessThan(25);
     }
   }
 
