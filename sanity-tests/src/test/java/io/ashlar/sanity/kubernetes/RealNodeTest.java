@@ -117,6 +117,10 @@ final class RealNodeTest extends RealNodeWriters {
     guest.run(
         "sysctl vm.dirty_writeback_centisecs=0 vm.dirty_background_ratio=40 vm.dirty_ratio=60");
     String staging = guest.run("findmnt -nfo TARGET /dev/ashlar/" + id);
+    // A volume's share of the dirty pages is too small on this guest, but not on a real node.
+    guest.run(
+        "cd /sys/class/bdi/$(mountpoint -d %s) && echo 100 >max_ratio".formatted(staging)
+            + " && { [ ! -e strict_limit ] || echo 0 >strict_limit; }");
 
     guest.run("pkill -STOP -f '^/bin/writer.*/acks/leaving'"); // its syncs would write the data too
     String written =
