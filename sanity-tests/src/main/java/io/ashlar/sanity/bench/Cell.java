@@ -1,5 +1,6 @@
 package io.ashlar.sanity.bench;
 
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -13,6 +14,7 @@ enum Cell {
   SYNC_1("4 KiB write + fdatasync", "IOPS"),
   DSYNC_1("4 KiB O_DSYNC write, QD1", "IOPS"),
   APPEND("4 KiB append + fsync on ext4", "IOPS"),
+  APPEND_XFS("4 KiB append + fsync on XFS", "IOPS"),
   READ_BESIDE_SYNC("QD1 reads beside the volume's write + fdatasync", "IOPS"),
   LARGE_READ("1 MiB sequential read, QD4", "MiB/s"),
   LARGE_WRITE("1 MiB write, QD4", "MiB/s"),
@@ -94,7 +96,7 @@ enum Cell {
       return subject == Subject.RAW || (subject.isVolume() && subject.replicas == 3);
     }
     return switch (this) {
-      case PGBENCH_BESIDE_BULK -> subject.isVolume() && subject.replicas == 2;
+      case APPEND_XFS, PGBENCH_BESIDE_BULK -> subject.isVolume() && subject.replicas == 2;
       case NEIGHBOUR, APPEND, READ_BESIDE_SYNC, PGBENCH_1, FULL_WRITE, PGBENCH_8 ->
           subject == Subject.RAW || subject.replicas == 2;
       case COMMIT_SYNCS -> subject == Subject.ASHLAR_1; // up to 0.3.0, releases do not count syncs
@@ -156,7 +158,7 @@ enum Cell {
 
   /** Whether one client commits, and waits for each commit. */
   boolean isSerialCommit() {
-    return this == SYNC_1 || this == DSYNC_1 || this == APPEND || this == PGBENCH_1;
+    return EnumSet.of(SYNC_1, DSYNC_1, APPEND, APPEND_XFS, PGBENCH_1).contains(this);
   }
 
   /** The cell that this one is a fraction of, on the same subject. */

@@ -264,14 +264,14 @@ final class Testbed implements AutoCloseable {
   }
 
   /** A path on a new file system; for the raw subject, on the host's. */
-  Target fileOnExt4(Subject subject) throws IOException, InterruptedException {
-    String name = subject + "-files";
+  Target fileOn(String fileSystem, Subject subject) throws IOException, InterruptedException {
+    String name = subject + "-files-" + fileSystem;
     DevCluster cluster = cluster(subject);
     return subject.isVolume()
         ? Target.device(
             name,
             cluster.execCommand(CLIENT, List.of()),
-            volume(subject, name, 2 * sizeBytes, CsiVolume.EXT4).resolve("file").toString(),
+            volume(subject, name, 2 * sizeBytes, fileSystem).resolve("file").toString(),
             cluster.daemons())
         : Target.device(
             name,

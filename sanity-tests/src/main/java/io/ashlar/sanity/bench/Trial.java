@@ -1,5 +1,6 @@
 package io.ashlar.sanity.bench;
 
+import io.ashlar.sanity.cluster.CsiVolume;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,8 @@ interface Trial {
       case SYNC_1 -> fio(testbed, subject, Workload.RANDOM_WRITE_1, flushEachWrite(subject));
       case SYNC_32 -> fio(testbed, subject, Workload.RANDOM_WRITE_32, List.of("--sync=dsync"));
       case DSYNC_1 -> fio(testbed, subject, Workload.RANDOM_WRITE_1, List.of("--sync=dsync"));
-      case APPEND -> append(testbed, subject);
+      case APPEND -> append(testbed, testbed.fileOn(CsiVolume.EXT4, subject));
+      case APPEND_XFS -> append(testbed, testbed.fileOn(CsiVolume.XFS, subject));
       case READ_BESIDE_SYNC -> besideCommits(testbed, subject);
       case LARGE_READ -> scan(testbed.sequential(subject), testbed.sizeBytes());
       case LARGE_WRITE -> fio(testbed, subject, Workload.SEQUENTIAL_WRITE, List.of());
@@ -111,9 +113,7 @@ interface Trial {
   }
 
   /** Each measurement grows a new file. */
-  private static Trial append(Testbed testbed, Subject subject)
-      throws IOException, InterruptedException {
-    Target file = testbed.fileOnExt4(subject);
+  private static Trial append(Testbed testbed, Target file) {
     List<String> options =
         List.of(
             "--ioengine=psync",
