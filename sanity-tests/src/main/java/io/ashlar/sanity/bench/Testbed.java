@@ -1,5 +1,7 @@
 package io.ashlar.sanity.bench;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.Topology;
@@ -107,7 +109,26 @@ final class Testbed implements AutoCloseable {
         new ArrayList<>(List.of("--tls", "--mtu", "1500", "--disk-size", (bytes >> 20) + "M"));
     options.addAll(List.of("--tree", tree(subject).toString(), "--disk-profile", diskProfile));
     options.addAll(List.of(more));
-    return DevCluster.up(top, folder.resolve(name), nodes, options.toArray(String[]::new));
+    DevCluster cluster =
+        DevCluster.up(top, folder.resolve(name), nodes, options.toArray(String[]::new));
+    awaitFeatureLevel(cluster);
+    return cluster;
+  }
+
+  /** A new cluster's level rises for some seconds, and an early volume would not spread reads. */
+  private static void awaitFeatureLevel(DevCluster cluster)
+      throws IOException, InterruptedException {
+    String socket = cluster.apiSocket().toString();
+    List<String> request =
+        List.of("curl", "-s", "--unix-socket", socket, "http://localhost/api/v1/cluster");
+    for (int seconds = 0; seconds < SETUP_SECONDS; seconds++) {
+      JsonNode status = new ObjectMapper().readTree(Commands.run(SETUP_SECONDS, request));
+      if (status.path("featureLevel").equals(status.path("supportedFeatureLevel"))) {
+        return;
+      }
+      Thread.sleep(1_000);
+    }
+    throw new IOException("the cluster's feature level does not rise");
   }
 
   /** So many volumes are written in turn with each aged one, including itself. */
