@@ -39,6 +39,7 @@ final class MultiAttachTest {
 
   @BeforeEach
   void start() throws Exception {
+    cluster.awaitFeatureLevel();
     volume =
         CsiVolume.createShared(
             cluster,

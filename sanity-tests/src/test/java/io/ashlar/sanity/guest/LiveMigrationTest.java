@@ -55,6 +55,7 @@ final class LiveMigrationTest {
             TOP + "/sanity-tests/guest",
             image + "/initrd",
             initrd.toString()));
+    cluster.awaitFeatureLevel();
     volume =
         CsiVolume.createShared(
             cluster,
