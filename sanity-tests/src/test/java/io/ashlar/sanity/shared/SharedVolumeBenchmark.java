@@ -100,7 +100,7 @@ final class SharedVolumeBenchmark {
     Files.writeString(
         home.resolve("plain.conf"),
         """
-        NFS_CORE_PARAM { Protocols = 4; Enable_UDP = false; Enable_NLM = false; Enable_RQUOTA = false; Enable_NFS_Stats = false; }
+        NFS_CORE_PARAM { Protocols = 4; Enable_UDP = false; Enable_NLM = false; Enable_RQUOTA = false; Enable_NFS_Stats = false; Allow_Set_Io_Flusher_Fail = true; }
         NFS_KRB5 { Active_krb5 = false; }
         NFSV4 { Graceless = true; RecoveryRoot = "%s/recovery"; UseGetpwnam = true; Only_Numeric_Owners = true; }
         EXPORT { Export_Id = 1; Path = "%s"; Pseudo = /plain; Protocols = 4; Access_Type = RW; Squash = none; FSAL { Name = VFS; } }
