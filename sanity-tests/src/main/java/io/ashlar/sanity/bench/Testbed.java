@@ -119,12 +119,19 @@ final class Testbed implements AutoCloseable {
   private static void awaitFeatureLevel(DevCluster cluster)
       throws IOException, InterruptedException {
     String socket = cluster.apiSocket().toString();
+    String url = "http://localhost/api/v1/cluster";
     List<String> request =
-        List.of("curl", "-s", "--unix-socket", socket, "http://localhost/api/v1/cluster");
+        List.of("curl", "-s", "-w", "%{http_code}", "--unix-socket", socket, url);
     for (int seconds = 0; seconds < SETUP_SECONDS; seconds++) {
-      JsonNode status = new ObjectMapper().readTree(Commands.run(SETUP_SECONDS, request));
-      if (status.path("featureLevel").equals(status.path("supportedFeatureLevel"))) {
-        return;
+      String response = Commands.run(SETUP_SECONDS, request).strip();
+      if (response.endsWith("404")) {
+        return; // a release without feature levels
+      }
+      if (response.endsWith("200")) {
+        JsonNode status = new ObjectMapper().readTree(response);
+        if (status.required("featureLevel").equals(status.required("supportedFeatureLevel"))) {
+          return;
+        }
       }
       Thread.sleep(1_000);
     }
