@@ -1,5 +1,5 @@
 # Runs deploy/image/build on any machine with Docker, Podman or Buildah. The image is for the builder's architecture.
-#   docker build -t ashlar.io/ashlar:0.8.0 .
+#   docker build -t ashlar.io/ashlar:0.9.0 .
 # BASE only builds, and is no part of the image. Its apt sources must have JDK 25.
 ARG BASE=docker.io/library/debian:trixie-slim
 FROM ${BASE} AS build

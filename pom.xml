@@ -6,7 +6,7 @@
 
   <groupId>io.ashlar</groupId>
   <artifactId>ashlar</artifactId>
-  <version>0.8.0-SNAPSHOT</version>
+  <version>0.9.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Ashlar</name>
   <description>Replicated block storage for Kubernetes</description>

@@ -962,8 +962,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 value: 1000000000
 preemptionPolicy: Never
@@ -979,8 +979,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   hard: {pods: "1G"}
   scopeSelector:
@@ -996,8 +996,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   maxUnavailable: 1
   selector:
@@ -1014,8 +1014,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   minAvailable: 99%
   selector:
@@ -1033,8 +1033,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 automountServiceAccountToken: false
 ---
 # Source: ashlar/templates/controller.yaml
@@ -1046,8 +1046,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 ---
 # Source: ashlar/templates/device-holder.yaml
 # Keeps the devices of a node alive while its daemon is replaced. Replaced by hand only, on a node without attached
@@ -1060,8 +1060,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 automountServiceAccountToken: false
 ---
 # Source: ashlar/templates/drain-guard.yaml
@@ -1073,8 +1073,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 automountServiceAccountToken: false
 ---
@@ -1088,8 +1088,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 automountServiceAccountToken: false
 ---
 # Source: ashlar/templates/node.yaml
@@ -1102,8 +1102,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 automountServiceAccountToken: false
 ---
 # Source: ashlar/templates/authority.yaml
@@ -1117,8 +1117,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 ---
 # Source: ashlar/templates/authority.yaml
 apiVersion: v1
@@ -1129,8 +1129,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 ---
 # Source: ashlar/templates/driver.yaml
 apiVersion: storage.k8s.io/v1
@@ -1140,8 +1140,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
     # The controllers mark it as the default unless the cluster has one.
     ashlar.io/default-class: auto
 provisioner: csi.ashlar.io
@@ -1161,8 +1161,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 rules:
   # The role itself, which the controllers check with a SubjectAccessReview.
   - apiGroups: [ashlar.io]
@@ -1190,8 +1190,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 rules:
   # kubectl ashlar finds the controllers, proves the user's identity, and connects.
   - apiGroups: [storage.k8s.io]
@@ -1215,8 +1215,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 rules:
   # The role itself, which the controllers check with a SubjectAccessReview.
   - apiGroups: [ashlar.io]
@@ -1244,8 +1244,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 rules:
   - apiGroups: [ashlar.io]
     resources: [ashlaroperations, ashlarclaimschedules, ashlarschedulepolicies]
@@ -1273,8 +1273,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [ashlar.io]
@@ -1290,8 +1290,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [ashlar.io]
@@ -1306,8 +1306,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   - apiGroups: [admissionregistration.k8s.io]
@@ -1324,8 +1324,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   - apiGroups: [""]
@@ -1345,8 +1345,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 rules:
   # Records.
   - apiGroups: [ashlar.io]
@@ -1471,8 +1471,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   # Only the claims of expired branches are deleted.
@@ -1513,8 +1513,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-controller-resources}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1527,8 +1527,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-drain-guard}
 subjects:
@@ -1542,8 +1542,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1556,8 +1556,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-undo}
 subjects:
@@ -1572,8 +1572,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 rules:
   - apiGroups: [""]
     resources: [podtemplates]
@@ -1600,8 +1600,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 rules:
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
@@ -1618,8 +1618,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 rules:
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
@@ -1636,8 +1636,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 rules:
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
@@ -1653,8 +1653,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 rules:
   # Who leads, among the controllers and among each kind of sidecar.
   - apiGroups: [coordination.k8s.io]
@@ -1704,8 +1704,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   # An upgrade leaves device holders and NFS gateways running. The controllers label them as up to date, or "helm --wait"
@@ -1731,8 +1731,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1746,8 +1746,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-anyuid}
 subjects:
   - {kind: ServiceAccount, name: ashlar-bench, namespace: ashlar}
@@ -1761,8 +1761,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-nonroot-v2}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1777,8 +1777,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-privileged}
 subjects:
   - {kind: ServiceAccount, name: ashlar-node, namespace: ashlar}
@@ -1794,8 +1794,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1809,8 +1809,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-upgrade}
 subjects:
@@ -1826,8 +1826,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
@@ -1843,8 +1843,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   # Nodes try until one answers; that the pod counts as ready is seconds later.
@@ -1863,8 +1863,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
@@ -1879,8 +1879,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: device-holder}
@@ -1891,8 +1891,8 @@ spec:
         app.kubernetes.io/component: device-holder
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.8.0
-        ashlar.io/supported-feature-level: "8"
+        app.kubernetes.io/version: 0.9.0
+        ashlar.io/supported-feature-level: "9"
       annotations:
         cluster-autoscaler.kubernetes.io/enable-ds-eviction: "false"
     spec:
@@ -1928,7 +1928,7 @@ spec:
         - operator: Exists
       containers:
         - name: device-holder
-          image: ashlar.io/ashlar:0.8.0
+          image: ashlar.io/ashlar:0.9.0
           imagePullPolicy: Never
           args: [device-holder, --socket, /run/ashlar/holder.sock]
           securityContext:
@@ -1956,8 +1956,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: nfs-gateway}
@@ -1968,8 +1968,8 @@ spec:
         app.kubernetes.io/component: nfs-gateway
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.8.0
-        ashlar.io/supported-feature-level: "8"
+        app.kubernetes.io/version: 0.9.0
+        ashlar.io/supported-feature-level: "9"
       annotations:
         cluster-autoscaler.kubernetes.io/enable-ds-eviction: "false"
     spec:
@@ -2003,7 +2003,7 @@ spec:
         - operator: Exists
       containers:
         - name: nfs-gateway
-          image: ashlar.io/ashlar:0.8.0
+          image: ashlar.io/ashlar:0.9.0
           imagePullPolicy: Never
           args:
             - nfs-gateway
@@ -2053,8 +2053,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: node}
@@ -2068,8 +2068,8 @@ spec:
         app.kubernetes.io/component: node
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.8.0
-        ashlar.io/supported-feature-level: "8"
+        app.kubernetes.io/version: 0.9.0
+        ashlar.io/supported-feature-level: "9"
       annotations:
         cluster-autoscaler.kubernetes.io/enable-ds-eviction: "false"
     spec:
@@ -2105,7 +2105,7 @@ spec:
         - operator: Exists
       containers:
         - name: node
-          image: ashlar.io/ashlar:0.8.0
+          image: ashlar.io/ashlar:0.9.0
           imagePullPolicy: Never
           args:
             - node
@@ -2217,8 +2217,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   replicas: 2
   selector:
@@ -2229,8 +2229,8 @@ spec:
         app.kubernetes.io/component: controller
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.8.0
-        ashlar.io/supported-feature-level: "8"
+        app.kubernetes.io/version: 0.9.0
+        ashlar.io/supported-feature-level: "9"
     spec:
       serviceAccountName: ashlar-controller
       priorityClassName: system-cluster-critical
@@ -2273,7 +2273,7 @@ spec:
         - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       containers:
         - name: controller
-          image: ashlar.io/ashlar:0.8.0
+          image: ashlar.io/ashlar:0.9.0
           imagePullPolicy: Never
           args:
             - controller
@@ -2433,8 +2433,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 webhooks:
   - name: pod-placement.ashlar.io
     admissionReviewVersions: [v1]
@@ -2466,8 +2466,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 webhooks:
   - name: drain-guard.ashlar.io
@@ -2497,8 +2497,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   attachRequired: true
   podInfoOnMount: false
@@ -2520,8 +2520,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations:
     ashlar.io/eviction-webhook: ashlar-drain-guard
 template:
@@ -2530,8 +2530,8 @@ template:
       app.kubernetes.io/component: drain-guard
       app.kubernetes.io/instance: ashlar
       app.kubernetes.io/name: ashlar
-      app.kubernetes.io/version: 0.8.0
-      ashlar.io/supported-feature-level: "8"
+      app.kubernetes.io/version: 0.9.0
+      ashlar.io/supported-feature-level: "9"
   spec:
     serviceAccountName: ashlar-drain-guard
     automountServiceAccountToken: false
@@ -2549,7 +2549,7 @@ template:
       seccompProfile: {type: RuntimeDefault}
     containers:
       - name: guard
-        image: ashlar.io/ashlar:0.8.0
+        image: ashlar.io/ashlar:0.9.0
         imagePullPolicy: Never
         command: [sleep, infinity]
         securityContext:
@@ -2565,8 +2565,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2590,8 +2590,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2625,8 +2625,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2678,8 +2678,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2713,8 +2713,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2748,8 +2748,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2773,8 +2773,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2798,8 +2798,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2826,8 +2826,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2853,8 +2853,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2878,8 +2878,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2905,8 +2905,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # It cannot be evaluated once the definition of volumes is gone.
@@ -2937,8 +2937,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -2999,8 +2999,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -3037,8 +3037,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -3069,8 +3069,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   # Without the level, nothing is known to be too old.
@@ -3117,8 +3117,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -3151,8 +3151,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-attachments
@@ -3166,8 +3166,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-claims
@@ -3181,8 +3181,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-nodes
@@ -3196,8 +3196,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-pod-status
@@ -3211,8 +3211,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-pods
@@ -3226,8 +3226,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-secrets
@@ -3241,8 +3241,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-sessions
@@ -3256,8 +3256,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-snapshot-contents
@@ -3271,8 +3271,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-snapshots
@@ -3286,8 +3286,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-volumes
@@ -3301,8 +3301,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-controller-webhooks
@@ -3316,8 +3316,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: ashlar-definitions.ashlar.ashlar
@@ -3334,8 +3334,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   policyName: ashlar-operations
   validationActions: [Deny]
@@ -3348,8 +3348,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   policyName: ashlar-drain-guard
   validationActions: [Deny]
@@ -3362,8 +3362,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
 spec:
   policyName: ashlar-records
   validationActions: [Deny]
@@ -3376,8 +3376,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-rollback
@@ -3392,8 +3392,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.8.0
-    ashlar.io/supported-feature-level: "8"
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-upgrade

@@ -2,7 +2,7 @@
 
 image:
   # The one image of all daemons (deploy/image/build makes it).
-  name: ashlar.io/ashlar:0.8.0
+  name: ashlar.io/ashlar:0.9.0
   pullPolicy: IfNotPresent
   # The architectures that the image has: amd64, arm64 or both. Ashlar runs only on such nodes.
   # Empty: amd64, or arm64 if Helm finds only such nodes.

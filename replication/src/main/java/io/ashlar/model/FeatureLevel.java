@@ -9,7 +9,7 @@ public final class FeatureLevel {
   public static final int FIRST = 1;
 
   /** The highest level that this build supports. */
-  public static final int SUPPORTED = 8;
+  public static final int SUPPORTED = 9;
 
   private FeatureLevel() {}
 
