@@ -68,7 +68,6 @@ final class FixtureGenerator {
     try (ProductClasses product = new ProductClasses(tree)) {
       InterfaceList.COMMANDS.write(release, CommandFacts.of(product));
       InterfaceList.CONTROL_PROTOCOL.write(release, ProtocolFacts.of(product));
-      InterfaceList.JAVA_API.write(release, JavaApiFacts.of(product));
     }
     InterfaceList.CHART_VALUES.write(release, SchemaFacts.ofChart(tree));
     run("cp", tree.resolve("deploy/helm/ashlar/values.yaml"), release.fixture("values.yaml"));

@@ -1,19 +1,13 @@
 package io.ashlar.sanity.compat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 
 /**
  * The released interfaces of one kind, one fact per line. Facts may be added but not removed. The
@@ -24,7 +18,6 @@ enum InterfaceList {
   COMMANDS("commands.txt"),
   CHART_VALUES("chart-values.txt"),
   CONTROL_PROTOCOL("control-protocol.txt"),
-  JAVA_API("java-api.txt.gz"),
   JSON_API("json-api.txt"),
   METRICS("metrics.txt"),
   PARAMETERS("parameters.txt");
@@ -62,16 +55,10 @@ enum InterfaceList {
   }
 
   Set<String> read(Release release) throws IOException {
-    try (InputStream raw = Files.newInputStream(release.fixture(file));
-        InputStream in = file.endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
-      return new String(in.readAllBytes(), UTF_8).lines().collect(Collectors.toSet());
-    }
+    return new TreeSet<>(Files.readAllLines(release.fixture(file)));
   }
 
   void write(Release release, Set<String> facts) throws IOException {
-    try (OutputStream raw = Files.newOutputStream(release.fixture(file));
-        OutputStream out = file.endsWith(".gz") ? new GZIPOutputStream(raw) : raw) {
-      out.write((String.join("\n", new TreeSet<>(facts)) + "\n").getBytes(UTF_8));
-    }
+    Files.write(release.fixture(file), new TreeSet<>(facts));
   }
 }

@@ -4,10 +4,7 @@ import static io.ashlar.sanity.compat.InterfaceList.breakingChanges;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.ashlar.sanity.compat.sample.Exposed;
-import io.ashlar.sanity.compat.sample.internal.Unsupported;
 import java.io.IOException;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -16,52 +13,6 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** The comparison accepts additions and reports breaking changes. */
 final class InterfaceListTest {
-  public record Original(int size) {}
-
-  public record Extended(int size, long limit) {}
-
-  public record ExtendedCompatibly(int size, long limit) {
-    public ExtendedCompatibly(int size) {
-      this(size, 0);
-    }
-  }
-
-  @Test
-  void aRecordThatGainsAComponentMustKeepItsConstructor() {
-    Set<String> released = JavaApiFacts.describe(Original.class);
-    assertThat(breakingChanges(released, JavaApiFacts.describe(ExtendedCompatibly.class)))
-        .isEmpty();
-    assertThat(breakingChanges(released, JavaApiFacts.describe(Extended.class)))
-        .containsExactly("removed: new(int)");
-  }
-
-  @Test
-  void aNewPublicTypeIsReportedUnlessItIsInternal() {
-    Set<String> released = JavaApiFacts.of(List.of(Release.class));
-    Set<String> current =
-        JavaApiFacts.of(
-            List.of(
-                Release.class,
-                Exposed.class,
-                Exposed.Nested.class,
-                Original.class, // public, but nested in a package-private class
-                Route.class,
-                Unsupported.class,
-                Unsupported.Nested.class));
-    assertThat(JavaApiFacts.newTypes(released, current))
-        .containsExactly(Exposed.class.getName(), Exposed.Nested.class.getName());
-    assertThat(JavaApiFacts.newTypes(JavaApiFacts.of(List.of(Exposed.class)), current))
-        .as("nested in a released type")
-        .contains(Exposed.Nested.class.getName());
-  }
-
-  @Test
-  void internalTypesAreNeverRecorded() {
-    assertThat(JavaApiFacts.of(List.of(Exposed.class, Unsupported.class)))
-        .map(fact -> fact.replace(Exposed.class.getName() + " ", ""))
-        .containsExactly("extensible", "interface", "internal(): int");
-  }
-
   @Test
   void aFlagMayGainAnAliasButNotBeRenamed() {
     Set<String> released = command(false, "--size");

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -50,12 +49,19 @@ final class ProductClasses extends URLClassLoader {
 
   /** The classes that protoc generated, not initialized. */
   List<Class<?>> protobuf() throws IOException, ClassNotFoundException {
-    return matching(ProductClasses::isProtobuf);
-  }
-
-  /** All other classes, not initialized. */
-  List<Class<?>> exceptProtobuf() throws IOException, ClassNotFoundException {
-    return matching((module, name) -> !isProtobuf(module, name));
+    List<Class<?>> types = new ArrayList<>();
+    for (Path module : modules) {
+      Path root = module.resolve("target/classes");
+      try (Stream<Path> files = Files.walk(root)) {
+        for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
+          String name = root.relativize(file).toString().replace(".class", "").replace('/', '.');
+          if (isProtobuf(module, name)) {
+            types.add(loadClass(name));
+          }
+        }
+      }
+    }
+    return types;
   }
 
   /** Its module has proto files, and no source file for it: a package name alone is no proof. */
@@ -63,22 +69,5 @@ final class ProductClasses extends URLClassLoader {
     String source = name.replaceAll("\\$.*", "").replace('.', '/') + ".java";
     return Files.exists(module.resolve("src/main/proto"))
         && Files.notExists(module.resolve("src/main/java").resolve(source));
-  }
-
-  private List<Class<?>> matching(BiPredicate<Path, String> moduleAndName)
-      throws IOException, ClassNotFoundException {
-    List<Class<?>> types = new ArrayList<>();
-    for (Path module : modules) {
-      Path root = module.resolve("target/classes");
-      try (Stream<Path> files = Files.walk(root)) {
-        for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
-          String name = root.relativize(file).toString().replace(".class", "").replace('/', '.');
-          if (moduleAndName.test(module, name)) {
-            types.add(loadClass(name));
-          }
-        }
-      }
-    }
-    return types;
   }
 }

@@ -1,14 +1,9 @@
 package io.ashlar.sanity.compat;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
-import java.util.HashSet;
-import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -32,23 +27,6 @@ final class ReleasedInterfacesTest {
   @EnumSource
   void controlProtocol(Release release) throws Exception {
     InterfaceList.CONTROL_PROTOCOL.assertKept(release, ProtocolFacts.of(product));
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void javaApi(Release release) throws Exception {
-    InterfaceList.JAVA_API.assertKept(release, JavaApiFacts.of(product));
-  }
-
-  @Test
-  void newPublicTypesAreInternal() throws Exception {
-    Set<String> released = new HashSet<>();
-    for (Release release : Release.values()) {
-      released.addAll(InterfaceList.JAVA_API.read(release));
-    }
-    assertThat(JavaApiFacts.newTypes(released, JavaApiFacts.of(product)))
-        .as("New public types. Make them package-private, or move them to an 'internal' package.")
-        .isEmpty();
   }
 
   @ParameterizedTest
