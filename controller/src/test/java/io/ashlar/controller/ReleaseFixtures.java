@@ -43,6 +43,10 @@ record ReleaseFixtures(Path directory) {
     return hasLevel6() && !directory.endsWith("16bbf491");
   }
 
+  boolean hasLevel8() {
+    return hasLevel7() && !directory.endsWith("e03d501f");
+  }
+
   byte[] database() throws IOException {
     return gunzip("cluster.db.gz");
   }

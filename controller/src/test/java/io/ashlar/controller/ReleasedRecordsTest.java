@@ -158,6 +158,9 @@ final class ReleasedRecordsTest {
       assertLevel7Records(store, volumes);
       volumes.keySet().removeAll(List.of("member", "repaired"));
     }
+    if (release.hasLevel8()) {
+      assertThat(volumes.remove("tuned").spec().settings()).containsKey("ashlar.io/read-ahead");
+    }
     if (release.hasLevel2()) {
       assertThat(pending.rollbackUnstarted()).contains(true);
     }

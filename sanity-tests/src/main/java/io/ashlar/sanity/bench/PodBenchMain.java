@@ -106,7 +106,7 @@ public final class PodBenchMain implements Callable<Integer> {
       names = "--release",
       paramLabel = "COMMIT",
       description = "What the release subjects run. Default: ${DEFAULT-VALUE}.")
-  String release = "e03d501f";
+  String release = "501272aa";
 
   @Option(
       names = "--disk-profile",

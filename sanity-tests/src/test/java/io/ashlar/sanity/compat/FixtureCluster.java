@@ -53,6 +53,25 @@ final class FixtureCluster extends TestCluster {
     return cluster;
   }
 
+  /** Without TLS, so that no node needs a join token. */
+  static FixtureCluster withThreeNodes(Path tree, Path directory, String... options)
+      throws IOException, InterruptedException {
+    FixtureCluster cluster = new FixtureCluster(tree, directory);
+    List<String> all = new ArrayList<>(List.of(options));
+    all.addAll(List.of("--tree", tree.toString()));
+    cluster.boot(3, all.toArray(String[]::new));
+    return cluster;
+  }
+
+  /** Archives paths below the cluster's directory. The machines must be off. */
+  void archive(Path archive, List<String> paths) throws IOException, InterruptedException {
+    List<Object> tar =
+        new ArrayList<>(List.of("tar", "-c", "-I", "xz -9 -T1", "--sparse", "--sort=name"));
+    tar.addAll(List.of("--exclude=*.sock", "-f", archive, "-C", directory()));
+    tar.addAll(paths);
+    run(tar.toArray());
+  }
+
   Path tree() {
     return tree;
   }

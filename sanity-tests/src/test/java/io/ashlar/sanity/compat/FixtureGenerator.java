@@ -63,6 +63,16 @@ final class FixtureGenerator {
   }
 
   @Test
+  @Order(1)
+  void interruptedWork() throws Exception {
+    try (FixtureCluster cluster =
+        FixtureCluster.withThreeNodes(
+            tree, work.resolve("c"), "--node-flag", "--resync-rate=256K")) {
+      new InterruptedWork(cluster).capture(release);
+    }
+  }
+
+  @Test
   @Order(2)
   void declaredInterfaces() throws Exception {
     try (ProductClasses product = new ProductClasses(tree)) {
@@ -119,14 +129,11 @@ final class FixtureGenerator {
   }
 
   private void archive(FixtureCluster cluster) throws Exception {
-    List<Object> tar =
-        new ArrayList<>(List.of("tar", "-c", "-I", "xz -9 -T1", "--sparse", "--sort=name"));
-    tar.addAll(List.of("--exclude=*.sock", "-f", release.fixture(FixtureCluster.ARCHIVE)));
-    tar.addAll(List.of("-C", cluster.directory(), "controller/state", "node1/state", "node1/join"));
-    tar.add("expected");
+    List<String> tar =
+        new ArrayList<>(List.of("controller/state", "node1/state", "node1/join", "expected"));
     FixtureCluster.disks(release).forEach(disk -> tar.add("node1/" + disk));
     FixtureBackups.all(cluster, release).forEach(it -> tar.add("node1/" + it.repository()));
-    run(tar.toArray());
+    cluster.archive(release.fixture(FixtureCluster.ARCHIVE), tar);
   }
 
   /** The directory with kube-apiserver and etcd, which are compiled unless one is named. */

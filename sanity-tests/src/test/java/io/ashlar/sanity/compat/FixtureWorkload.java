@@ -69,6 +69,10 @@ final class FixtureWorkload {
     if (release.hasLevel7()) {
       new Level7Workload(cluster, this).populate();
     }
+    if (release.hasLevel8()) { // eviction times and dead-block hints need no step of their own
+      create("tuned", SIZE, Map.of("ashlar.io/read-ahead", "128Ki"));
+      cluster.release(cluster.volume("tuned"));
+    }
     // Leaves an outdated replica, a replica tombstone and an unfinished change in the records.
     cluster.act("poweroff", "node2");
     write("attached", 2 * BLOCK);

@@ -161,6 +161,9 @@ record LiveFacts(FixtureCluster cluster, Release release) {
       if (release.hasLevel7()) {
         probeSettings(facts, prefix, LEVEL_7_SETTINGS);
       }
+      if (release.hasLevel8()) {
+        probeSettings(facts, prefix, List.of("read-ahead=128Ki"));
+      }
     }
     return facts;
   }

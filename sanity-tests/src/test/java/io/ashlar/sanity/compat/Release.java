@@ -18,7 +18,8 @@ public enum Release {
   V0_4_0("d3f74c57", 4),
   V0_5_0("5a8fae9a", 5),
   V0_6_0("16bbf491", 6),
-  V0_7_0("e03d501f", 7);
+  V0_7_0("e03d501f", 7),
+  V0_8_0("501272aa", 8);
 
   private static final Pattern FORMATS =
       Pattern.compile("/main/.*/(store/format|ashlar/backup|state|recovery)/|/crds/");
@@ -119,6 +120,11 @@ public enum Release {
   /** Whether it has repairs, member groups and the other features of level 7. */
   boolean hasLevel7() {
     return featureLevel >= 7;
+  }
+
+  /** Whether it has the read-ahead parameter and the other features of level 8. */
+  boolean hasLevel8() {
+    return featureLevel >= 8;
   }
 
   /** The release's source tree, built on first use. */

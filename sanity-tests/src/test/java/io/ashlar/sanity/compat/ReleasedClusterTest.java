@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.MethodSource;
       "pom\\.xml$"
     },
     tests = {"ReleasedClusterTest", "ReleasedRecoveryTest"},
-    properties = "ashlar.releases=e03d501f")
+    properties = "ashlar.releases=501272aa")
 @Check(
     name = "15-compatibility",
     tests = {"ReleasedClusterTest", "ReleasedRecoveryTest"},
@@ -63,7 +63,9 @@ import org.junit.jupiter.params.provider.MethodSource;
     name = "15-compatibility",
     tests = {"ReleasedClusterTest", "ReleasedRecoveryTest"},
     properties = "ashlar.releases=92c968b")
-@Check(name = "15-compatibility", tests = "ReleasedInterfacesTest")
+@Check(
+    name = "15-compatibility",
+    tests = {"ReleasedInterfacesTest", "InterruptedWorkTest"})
 final class ReleasedClusterTest {
   /**
    * Fields that change with a restart, a new version or the archive's place, or come from

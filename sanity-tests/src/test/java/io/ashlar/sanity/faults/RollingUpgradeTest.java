@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
     name = "76-upgrade",
     covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
     paths = {"\\.proto$", "/crds/"},
-    properties = "ashlar.releases=e03d501f")
+    properties = "ashlar.releases=501272aa")
 @Check(
     name = "76-upgrade-0.1",
     covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
@@ -76,6 +76,11 @@ import org.junit.jupiter.params.provider.MethodSource;
     covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
     paths = {"\\.proto$", "/crds/"},
     properties = "ashlar.releases=16bbf491")
+@Check(
+    name = "76-upgrade-0.7",
+    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
+    paths = {"\\.proto$", "/crds/"},
+    properties = "ashlar.releases=e03d501f")
 final class RollingUpgradeTest {
   private static final String CONTROLLER = "controller";
   private static final List<String> NODES = List.of("node1", "node2", "node3");
