@@ -399,6 +399,7 @@ final class ControlPlane {
                     cluster,
                     new VolumeReconciler(
                         cluster,
+                        new Events(Optional.of(tasks.eventLog())),
                         platform,
                         config.times().repairDelay(),
                         config.times().replaceGrace()),

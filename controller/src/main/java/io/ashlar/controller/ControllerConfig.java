@@ -82,7 +82,8 @@ public record ControllerConfig(
    * @param drainGuardTemplate the PodTemplate of drain guards; empty for no drain protection
    * @param rebalance whether replicas move when a zone returns or a node joins
    * @param featureLevelSoak how long all daemons support a higher feature level before it rises
-   * @param keepDeleted how long a deleted volume stays in the trash, unless it has its own setting
+   * @param keepDeleted how long a deleted volume stays in the trash, unless it has its own setting;
+   *     empty for the default
    */
   public record Automation(
       int maxFeatureLevel,
@@ -90,32 +91,10 @@ public record ControllerConfig(
       Optional<String> drainGuardTemplate,
       boolean rebalance,
       Duration featureLevelSoak,
-      Duration keepDeleted) {
+      Optional<Duration> keepDeleted) {
     public static final Automation DEFAULT =
-        new Automation(FeatureLevel.SUPPORTED, true, Optional.empty(), true);
-
-    public Automation(
-        int maxFeatureLevel,
-        boolean podFailover,
-        Optional<String> drainGuardTemplate,
-        boolean rebalance) {
-      this(maxFeatureLevel, podFailover, drainGuardTemplate, rebalance, Duration.ZERO);
-    }
-
-    public Automation(
-        int maxFeatureLevel,
-        boolean podFailover,
-        Optional<String> drainGuardTemplate,
-        boolean rebalance,
-        Duration featureLevelSoak) {
-      this(
-          maxFeatureLevel,
-          podFailover,
-          drainGuardTemplate,
-          rebalance,
-          featureLevelSoak,
-          Duration.ZERO);
-    }
+        new Automation(
+            FeatureLevel.SUPPORTED, true, Optional.empty(), true, Duration.ZERO, Optional.empty());
 
     public Automation {
       require(

@@ -290,9 +290,10 @@ final class ControllerOptions {
   @Option(
       names = "--keep-deleted",
       paramLabel = "TIME",
-      defaultValue = "0s",
       converter = Time.class,
-      description = "How long deleted volumes stay in the trash, unless they set keep-deleted.")
+      description =
+          "How long deleted volumes stay in the trash, unless they set keep-deleted; 0 turns the"
+              + " trash off. Default: 24h.")
   private Duration keepDeleted;
 
   /** Adapts {@link Durations} to picocli. */
@@ -329,7 +330,7 @@ final class ControllerOptions {
             Optional.ofNullable(drainGuardTemplate),
             rebalance,
             featureLevelSoak,
-            keepDeleted),
+            Optional.ofNullable(keepDeleted)),
         integrations());
   }
 

@@ -31,6 +31,8 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.ReconcileLoop;
 import io.ashlar.controller.reconcile.internal.CopyWatchdog;
 import io.ashlar.controller.reconcile.internal.TrashCollector;
+import io.ashlar.controller.reconcile.internal.TrashEvacuator;
+import io.ashlar.controller.reconcile.internal.TrashReclaimer;
 import io.ashlar.controller.reconcile.node.DrainProtection;
 import io.ashlar.controller.reconcile.node.Rebalancer;
 import io.ashlar.controller.reconcile.volume.ParameterWarnings;
@@ -82,7 +84,7 @@ final class PeriodicTasks {
     unguarded = new UnguardedNodes(cluster, orchestrator.flatMap(Orchestrator::guards), clock);
     fileSystems = new FileSystemSurvey(cluster, stats);
     rebalance = automation.rebalance();
-    keepDeleted = automation.keepDeleted();
+    keepDeleted = automation.keepDeleted().orElse(Duration.ZERO);
     detector =
         orchestrator
             .filter(_ -> automation.podFailover())
@@ -111,6 +113,7 @@ final class PeriodicTasks {
     periodic.every(TICK, "disk-reports", cluster.nodes().disks()::step);
     periodic.every(TICK, "flush-reports", new FlushRecorder(cluster, clock)::step);
     periodic.every(TICK, "space-ledger", cluster.space()::trim);
+    periodic.every(TICK.dividedBy(2), "trash-requests", new TrashReclaimer(cluster, events)::step);
     ReconcileLoop surveys =
         new ReconcileLoop("replica-survey", new ReplicaSurvey(cluster)::step, cluster.platform());
     cluster.nodes().observations().onDue(node -> surveys.kick(node.value()));
@@ -141,6 +144,7 @@ final class PeriodicTasks {
     term.every(TICK, "pool-warnings", new PoolWarnings(cluster.nodes(), events, clock)::step);
     term.every(TICK, "recovery-catalog", new CatalogPublisher(cluster, events)::step);
     term.every(TICK.dividedBy(2), "trash", new TrashCollector(cluster, events)::step);
+    term.every(TICK.multipliedBy(5), "trash-nodes", new TrashEvacuator(cluster, events)::step);
     term.every(TICK, "adoptions", new AdoptionReconciler(cluster, events)::step);
     term.every(TICK, "node-starts", new StartReconciler(cluster, events)::step);
     leadRewindsAndRepairs(term);

@@ -12,6 +12,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.internal.Feature;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -53,6 +54,11 @@ record StoredDefaults(@StoredAs("avoidEphemeralNodes") boolean avoidEphemeralNod
     @Override
     public Optional<Machine> cached(NodeId node) {
       return machines.cached(node).map(ComputeOnlyIfEphemeral::labelled);
+    }
+
+    @Override
+    public List<NodeId> ready() {
+      return machines.ready();
     }
 
     @Override

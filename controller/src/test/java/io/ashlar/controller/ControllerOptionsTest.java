@@ -29,7 +29,7 @@ final class ControllerOptionsTest {
                 + FeatureLevel.SUPPORTED
                 + ", podFailover=true,"
                 + " drainGuardTemplate=Optional.empty, rebalance=true, featureLevelSoak=PT0S,"
-                + " keepDeleted=PT0S],"
+                + " keepDeleted=Optional.empty],"
                 + " integrations=Integrations[clusterKeySecret=Optional.empty,"
                 + " vaultLoginDir=Optional.empty, podPlacement=Optional.empty]]");
   }

@@ -12,6 +12,7 @@ import java.util.function.ToLongFunction;
 public enum ParameterType {
   FLAG("true or false"),
   COUNT("a number from 0 to 5"),
+  REPLICAS("auto, or a number from 0 to 5"),
   CODEC("lz4, zstd or none"),
   MODE("soft, hard, alwayson or a number from 0 to 5"),
   LABEL_KEY("a node label key"),
@@ -59,6 +60,8 @@ public enum ParameterType {
     return switch (this) {
       case FLAG -> flag(text).map(String::valueOf);
       case COUNT -> matching(text.replaceFirst("^\\+?0*(?=[0-9])", ""), "[0-5]");
+      case REPLICAS ->
+          lower.equals(VolumeParameter.AUTO) ? Optional.of(lower) : COUNT.canonical(text);
       case CODEC ->
           flag(text)
               .map(on -> on ? Compression.LZ4 : Compression.NONE)

@@ -29,7 +29,12 @@ public enum VolumeParameter {
       ParameterType.FLAG,
       "",
       "Sets compression: true means none, false means lz4."),
-  REPLICAS(Support.MUTABLE, ParameterType.COUNT, "1", "Copies besides the first."),
+  REPLICAS(
+      Support.MUTABLE,
+      ParameterType.REPLICAS,
+      "auto",
+      "Copies besides the first. auto is 2 if three nodes are eligible when the volume is created,"
+          + " and otherwise 1."),
   FAILURE_TOLERANCE(
       Support.MUTABLE,
       ParameterType.COUNT,
@@ -181,6 +186,9 @@ public enum VolumeParameter {
   DURABILITY(Support.REFUSED, ParameterType.TEXT, "", "Writes are durable once flushed.");
 
   public static final String PREFIX = "ashlar.io/";
+
+  /** The value of {@link #REPLICAS} that leaves the count to the controller. */
+  public static final String AUTO = "auto";
 
   /** Ondat's prefix, accepted wherever {@link #PREFIX} is. */
   public static final String ONDAT_PREFIX = "storageos.com/";

@@ -60,6 +60,18 @@ final class KubernetesEvents implements Events.Sink, AutoCloseable {
     queue.offer(new Pending(claims -> claims.get(volume), notice, Instant.now()));
   }
 
+  /** The claim's namespace may be gone too, so the event is on its former PersistentVolume. */
+  @Override
+  public void formerVolume(VolumeId volume, String name, Notice notice) {
+    ObjectReference subject =
+        new ObjectReferenceBuilder()
+            .withApiVersion("v1")
+            .withKind("PersistentVolume")
+            .withName(name)
+            .build();
+    queue.offer(new Pending(_ -> subject, notice, Instant.now()));
+  }
+
   @Override
   public void node(NodeId node, Notice notice) {
     // Like the kubelet's: "kubectl describe node" finds events whose uid is the node's name.

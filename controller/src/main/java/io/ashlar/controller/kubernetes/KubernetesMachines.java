@@ -116,6 +116,14 @@ final class KubernetesMachines implements Machines, AutoCloseable {
   }
 
   @Override
+  public List<NodeId> ready() {
+    return nodes.keys().stream()
+        .map(NodeId::new)
+        .filter(it -> cached(it).filter(Machine::ready).isPresent())
+        .toList();
+  }
+
+  @Override
   public boolean hasDriver(NodeId node) {
     return drivers.get(node.value()).isPresent();
   }

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Informable;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,6 +47,10 @@ final class Projection<V> implements AutoCloseable {
   /** By {@code name}, or {@code namespace/name}. */
   Optional<V> get(String key) {
     return Optional.ofNullable(values.get(key));
+  }
+
+  Set<String> keys() {
+    return Set.copyOf(values.keySet());
   }
 
   Stream<V> all() {

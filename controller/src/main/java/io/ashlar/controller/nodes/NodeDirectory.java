@@ -93,6 +93,8 @@ public final class NodeDirectory implements NodeLiveness {
   /** When nodes that this controller has never heard of count as having spoken last. */
   private volatile long findUsNanos;
 
+  private final long startedAtNanos;
+
   private volatile long heardAllAtNanos;
   private final CountDownLatch allHeard = new CountDownLatch(1);
   private volatile Consumer<NodeId> onReturn = node -> {};
@@ -125,6 +127,7 @@ public final class NodeDirectory implements NodeLiveness {
     this.machines = machines;
     this.records = records;
     this.clock = clock;
+    this.startedAtNanos = clock.nanos();
     this.silence = silence;
     this.observations = new Observations(clock);
     this.refusals = new StartRefusals(clock);
@@ -383,6 +386,11 @@ public final class NodeDirectory implements NodeLiveness {
     return allHeard.getCount() == 0 || clock.nanos() - heardAllAtNanos > 0;
   }
 
+  /** How long this controller has been listening for nodes. */
+  public Duration uptime() {
+    return Duration.ofNanos(clock.nanos() - startedAtNanos);
+  }
+
   /** Blocks until then, which is soon after the start; or until the thread is interrupted. */
   public void awaitAllSpoken() {
     try {
@@ -438,6 +446,11 @@ public final class NodeDirectory implements NodeLiveness {
   /** The orchestrator's cached view of a node; empty if it has none. */
   public Optional<Machine> machine(NodeId id) {
     return machines.flatMap(it -> it.cached(id));
+  }
+
+  /** The orchestrator's ready nodes, also those whose daemon has not registered. */
+  public List<NodeId> readyMachines() {
+    return machines.map(Machines::ready).orElse(List.of());
   }
 
   /** Cordoned in the orchestrator, or removed from it: the machine may be deleted next. */

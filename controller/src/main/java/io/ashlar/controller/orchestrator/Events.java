@@ -25,6 +25,11 @@ public final class Events {
     void volume(VolumeId volume, Notice notice);
 
     void node(NodeId node, Notice notice);
+
+    /** About a volume that no longer has a claim. */
+    default void formerVolume(VolumeId volume, String name, Notice notice) {
+      volume(volume, notice);
+    }
   }
 
   private final Optional<Sink> sink;
@@ -36,6 +41,11 @@ public final class Events {
   public void volume(VolumeId volume, Notice notice) {
     log("volume=" + volume, notice);
     sink.ifPresent(it -> it.volume(volume, notice));
+  }
+
+  public void formerVolume(VolumeId volume, String name, Notice notice) {
+    log("volume=" + volume, notice);
+    sink.ifPresent(it -> it.formerVolume(volume, name, notice));
   }
 
   public void node(NodeId node, Notice notice) {

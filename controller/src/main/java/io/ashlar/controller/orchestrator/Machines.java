@@ -4,12 +4,18 @@ import io.ashlar.controller.internal.disks.PoolClaims;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Internal;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** The orchestrator's nodes. */
 public interface Machines {
   /** From a cache; does not block. Empty if the node was deleted. */
   Optional<Machine> cached(NodeId node);
+
+  /** The nodes that are ready. From a cache. */
+  default List<NodeId> ready() {
+    return List.of();
+  }
 
   /** A consistent read; throws if the orchestrator does not respond. */
   Optional<Machine> read(NodeId node);

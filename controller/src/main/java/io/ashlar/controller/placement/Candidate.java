@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * A node that might take a copy.
  *
- * @param provisionedBytes sum of the sizes of the volumes it holds copies of
+ * @param provisionedBytes sum of the sizes of the volumes it holds copies of, without the trash
  * @param copies number of those
  * @param queuedBytes what rebuilds and moves under way have yet to copy to it
  */

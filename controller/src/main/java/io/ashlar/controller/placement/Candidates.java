@@ -2,6 +2,7 @@ package io.ashlar.controller.placement;
 
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.util.HashMap;
@@ -34,7 +35,7 @@ public final class Candidates {
     for (VolumeRecord volume : volumes) {
       for (Member member : volume.replicas()) {
         if (counted.test(member)) {
-          bytes.merge(member.node(), volume.spec().sizeBytes(), Long::sum);
+          bytes.merge(member.node(), provisionedBytes(volume), Long::sum);
           copies.merge(member.node(), 1, Integer::sum);
         }
       }
@@ -45,5 +46,10 @@ public final class Candidates {
                 new Candidate(
                     node, bytes.getOrDefault(node.id(), 0L), copies.getOrDefault(node.id(), 0)))
         .toList();
+  }
+
+  /** What each replica counts towards the over-provisioning limit. The trash never grows. */
+  public static long provisionedBytes(VolumeRecord volume) {
+    return TrashEntry.isUnheld(volume) ? 0 : volume.spec().sizeBytes();
   }
 }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Chooses distinct nodes for copies. Immutable. */
@@ -30,8 +31,12 @@ public final class Placement {
   /** A node and the pool on it. */
   public record Chosen(NodeId node, String pool) {}
 
+  /** A pool that would take a copy if it had this much more free space. */
+  public record Shortfall(Chosen pool, long bytes) {}
+
   /** What was chosen, perhaps fewer than asked, and why each other node was not. */
-  public record Plan(List<Chosen> chosen, SortedMap<NodeId, String> rejected) {
+  public record Plan(
+      List<Chosen> chosen, SortedMap<NodeId, String> rejected, List<Shortfall> shortfalls) {
     /** How many might take a copy once they are heard of again. */
     public long unreachable() {
       return rejected.values().stream()
@@ -68,7 +73,7 @@ public final class Placement {
   }
 
   public Plan plan(PlacementRequest request, List<Candidate> candidates) {
-    return plan(request, candidates, this::noSpace);
+    return plan(request, candidates, this::noSpace, pool -> space.reservedBytes(pool) + 1);
   }
 
   /**
@@ -78,22 +83,36 @@ public final class Placement {
    * @param bytes what each replica will take
    */
   public Plan planCopy(PlacementRequest request, List<Candidate> candidates, long bytes) {
-    return plan(request, candidates, pool -> noSpaceForCopy(pool, bytes));
+    return plan(
+        request,
+        candidates,
+        pool -> noSpaceForCopy(pool, bytes),
+        pool -> space.marginBytes(pool) + bytes);
   }
 
   private Plan plan(
       PlacementRequest request,
       List<Candidate> candidates,
-      Function<PoolState, Optional<String>> lacksSpace) {
+      Function<PoolState, Optional<String>> lacksSpace,
+      ToLongFunction<PoolState> neededBytes) {
     SortedMap<NodeId, String> rejected = new TreeMap<>();
     List<Candidate> passed = new ArrayList<>();
+    List<Shortfall> shortfalls = new ArrayList<>();
     for (Candidate candidate : candidates) {
-      rejection(request, candidate)
-          .or(() -> candidate.pool().flatMap(lacksSpace))
-          .ifPresentOrElse(
-              reason -> rejected.put(candidate.id(), reason), () -> passed.add(candidate));
+      Optional<String> reason = rejection(request, candidate);
+      if (reason.isEmpty()) {
+        PoolState pool = candidate.pool().orElseThrow();
+        reason = lacksSpace.apply(pool);
+        if (reason.isPresent()) {
+          shortfalls.add(
+              new Shortfall(
+                  new Chosen(candidate.id(), pool.name()),
+                  neededBytes.applyAsLong(pool) - pool.freeBytes()));
+        }
+      }
+      reason.ifPresentOrElse(it -> rejected.put(candidate.id(), it), () -> passed.add(candidate));
     }
-    return new Plan(choose(request, passed, candidates), rejected);
+    return new Plan(choose(request, passed, candidates), rejected, shortfalls);
   }
 
   /** For any reason but free space. */

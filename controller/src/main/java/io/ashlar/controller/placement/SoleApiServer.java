@@ -10,16 +10,18 @@ import java.util.Optional;
  * Finds the node that runs the cluster's only API server. No eviction can be recorded while it is
  * down, so every volume with a replica there stalls, wherever its pod runs. Pure.
  */
-final class SoleApiServer {
+public final class SoleApiServer {
+  public static final String LABEL = "node-role.kubernetes.io/control-plane";
+
   private SoleApiServer() {}
 
-  static Optional<NodeId> among(Collection<Candidate> candidates) {
+  public static Optional<NodeId> among(Collection<Candidate> candidates) {
     List<NodeId> servers =
         candidates.stream().filter(it -> isServer(it.node())).map(Candidate::id).limit(2).toList();
     return servers.size() == 1 ? Optional.of(servers.getFirst()) : Optional.empty();
   }
 
   private static boolean isServer(NodeStatus node) {
-    return node.labels().containsKey("node-role.kubernetes.io/control-plane");
+    return node.labels().containsKey(LABEL);
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.controller.reconcile;
 
 import io.ashlar.controller.internal.clone.Family;
+import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.internal.LinkSupervisor;
 import io.ashlar.controller.reconcile.internal.MultiAttachSupervisor;
 import io.ashlar.controller.reconcile.replica.AttachedRepair;
@@ -54,11 +55,11 @@ public final class VolumeReconciler {
    * @param replaceGrace how long a lost copy is waited for
    */
   public VolumeReconciler(
-      Cluster cluster, Clock clock, Duration repairDelay, Duration replaceGrace) {
+      Cluster cluster, Events events, Clock clock, Duration repairDelay, Duration replaceGrace) {
     this.cluster = cluster;
     this.replaceGrace = replaceGrace;
     this.creation = new CreationReconciler(cluster);
-    this.deletion = new DeletionReconciler(cluster);
+    this.deletion = new DeletionReconciler(cluster, events);
     this.addition = new ReplicaAddition(cluster, clock, replaceGrace);
     this.links = new LinkSupervisor(cluster, addition);
     this.expansion = new ExpansionReconciler(cluster);

@@ -40,6 +40,12 @@ public final class EventLog implements Events.Sink {
   }
 
   @Override
+  public void formerVolume(VolumeId volume, String name, Events.Notice notice) {
+    add(ClusterEvent.newBuilder().setVolumeId(volume.value()), notice);
+    next.ifPresent(it -> it.formerVolume(volume, name, notice));
+  }
+
+  @Override
   public void node(NodeId node, Events.Notice notice) {
     add(ClusterEvent.newBuilder().setNodeId(node.value()), notice);
     next.ifPresent(it -> it.node(node, notice));

@@ -149,7 +149,7 @@ final class ApiContractTest {
 
   @Test
   void whatIfNamesTheVolumesThatCouldNotBeRebuilt() throws Exception {
-    Answer volume = create("what-if");
+    Answer volume = createWithTwoCopies("what-if");
     String id = volume.text("id");
     String holder = volume.body().at("/copies/0/node").asText();
     String spare =
@@ -486,16 +486,16 @@ final class ApiContractTest {
                       }
                     }));
     try {
-      Answer early = create("slow");
+      Answer early = createWithTwoCopies("slower");
       assertThat(early.status()).isEqualTo(409);
       assertThat(early.text("code")).isEqualTo("in-progress");
     } finally {
       held.countDown();
       cluster.nodes().forEach(node -> node.hook(call -> {}));
     }
-    Answer joined = create("slow");
+    Answer joined = createWithTwoCopies("slower");
     for (int i = 0; i < 10 && joined.status() == 409; i++) {
-      joined = create("slow");
+      joined = createWithTwoCopies("slower");
     }
     assertThat(joined.status()).isEqualTo(200);
   }
@@ -700,5 +700,14 @@ final class ApiContractTest {
     assertThat(api.ask("PATCH", "/volumes/redo", request).status()).isEqualTo(200);
     assertThat(api.ask("DELETE", "/snapshots/" + id, null).status()).isEqualTo(204);
     assertThat(api.ask("PATCH", "/volumes/redo", request).text("rollbackTo")).isEqualTo(id);
+  }
+
+  /** Leaves one of the three nodes spare. */
+  private Answer createWithTwoCopies(String name) throws Exception {
+    return api.ask(
+        "POST",
+        "/volumes",
+        "{\"name\":\"%s\",\"sizeBytes\":67108864,\"parameters\":{\"ashlar.io/replicas\":\"1\"}}"
+            .formatted(name));
   }
 }

@@ -247,6 +247,7 @@ final class BackupApiTest {
   @Test
   void whatAScheduleTookOfADeletedVolumeExpiresOnlyIfAsked() throws Exception {
     volume("g");
+    ok("PATCH", "/volumes/g", "{'parameters':{'ashlar.io/keep-deleted':'0'}}");
     String spec = "{'cron':'@every 1s','volumes':['g*'],'keep':1,'keepDaily':2%s}";
     ok("PUT", "/schedules/local", spec.formatted(""));
     ok("PUT", "/schedules/remote", spec.formatted(",'target':'nfs'"));

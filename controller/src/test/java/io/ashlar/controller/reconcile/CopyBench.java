@@ -18,6 +18,7 @@ import io.ashlar.controller.nodes.NodeAgents.Replica;
 import io.ashlar.controller.nodes.NodeAgents.Resync;
 import io.ashlar.controller.nodes.NodeAgents.Testimony;
 import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.placement.SpacePolicy;
@@ -259,7 +260,8 @@ final class CopyBench implements AutoCloseable {
   /** Runs the reconciler until it has to wait. */
   void reconcile(String key) {
     VolumeReconciler reconciler =
-        new VolumeReconciler(cluster, () -> now, Duration.ofHours(1), GRACE);
+        new VolumeReconciler(
+            cluster, new Events(Optional.empty()), () -> now, Duration.ofHours(1), GRACE);
     Step step = Step.AGAIN;
     for (int count = 0; count < 20 && step instanceof Step.Again; count++) {
       step =

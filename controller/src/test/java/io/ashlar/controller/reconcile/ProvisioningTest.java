@@ -144,7 +144,9 @@ final class ProvisioningTest {
   @CsvSource({"replicas=1,3", "topology-aware=true,3", "topology-key=rack,1", "hint.master=n2,2"})
   void everyVolumeHasAReplicaWhereItsParametersRequire(String parameter, int number) {
     for (int volume = 0; volume < 4; volume++) {
-      assertThat(placed(request(parameter))).hasSize(2).contains(node(number));
+      assertThat(placed(request(parameter).putParameters("ashlar.io/replicas", "1")))
+          .hasSize(2)
+          .contains(node(number));
     }
   }
 

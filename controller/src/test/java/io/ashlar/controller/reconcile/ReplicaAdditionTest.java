@@ -5,6 +5,7 @@ import static io.ashlar.controller.reconcile.CopyBench.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.replica.ReplicaAddition;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,7 +83,12 @@ final class ReplicaAdditionTest {
     bench.cluster.bury(CopyBench.VOLUME, dropped);
     begun();
     VolumeReconciler reconciler =
-        new VolumeReconciler(bench.cluster, () -> bench.now, Duration.ZERO, Duration.ofHours(1));
+        new VolumeReconciler(
+            bench.cluster,
+            new Events(Optional.empty()),
+            () -> bench.now,
+            Duration.ZERO,
+            Duration.ofHours(1));
 
     assertThat(reconciler.step(bench.volume().key())).isEqualTo(Step.AGAIN);
     assertThat(bench.deleted).containsExactly(dropped.replica());

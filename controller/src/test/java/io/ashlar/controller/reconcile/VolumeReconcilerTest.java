@@ -5,6 +5,7 @@ import static io.ashlar.controller.reconcile.CopyBench.SILENCE;
 import static io.ashlar.controller.reconcile.CopyBench.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.VolumeUse;
@@ -16,6 +17,7 @@ import io.ashlar.model.Snapshot;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +35,9 @@ final class VolumeReconcilerTest {
   void start() {
     bench = new CopyBench(folder);
     bench.hear(1, 2, 3);
-    reconciler = new VolumeReconciler(bench.cluster, () -> bench.now, Duration.ZERO, GRACE);
+    reconciler =
+        new VolumeReconciler(
+            bench.cluster, new Events(Optional.empty()), () -> bench.now, Duration.ZERO, GRACE);
   }
 
   @AfterEach

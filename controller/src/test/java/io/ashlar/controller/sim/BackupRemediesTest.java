@@ -23,6 +23,7 @@ import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,9 +67,12 @@ final class BackupRemediesTest {
   @Test
   void aBackupIsOfferedBeforeAnOlderReplica() {
     timeline.runUntilCalm();
-    site.stopPod(volume);
+    // The pod runs on the last one.
     List<ModelNode> holders =
-        site.world.truth(volume).replicas.stream().map(it -> it.node).toList();
+        site.world.truth(volume).replicas.stream()
+            .map(it -> it.node)
+            .sorted(Comparator.comparing(it -> it.coordinators.containsKey(volume)))
+            .toList();
     holders.getFirst().stop();
     timeline.run(Duration.ofMinutes(1));
     var _ = site.write(volume);

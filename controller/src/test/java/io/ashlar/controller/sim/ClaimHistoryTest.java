@@ -224,6 +224,7 @@ final class ClaimHistoryTest {
   @Test
   void tiersFollowAClaimThatReturns() {
     VolumeId first = claim("db");
+    site.call(() -> site.client().set(first, Map.of("ashlar.io/keep-deleted", "0")));
     schedule("@daily", "*", false, 4, "60s");
     for (int night = 0; night < 4; night++) {
       var _ = site.write(first);
@@ -234,6 +235,7 @@ final class ClaimHistoryTest {
     VolumeId second = claim("db");
     settle();
     assertThat(original.content.of(first)).hasSize(4);
+    site.call(() -> site.client().set(second, Map.of("ashlar.io/keep-deleted", "0")));
 
     passNight();
     assertThat(original.content.of(first)).isEqualTo(dailies.subList(1, 4));

@@ -21,7 +21,7 @@ final class ModelClaim {
   final String name;
   long sizeBytes;
 
-  /** Copies besides the first. */
+  /** Copies besides the first. {@link SimClient#AUTO} becomes a number at the creation. */
   int replicas;
 
   boolean wantsPod;
@@ -115,7 +115,7 @@ final class ModelClaim {
   boolean lacksNodes() {
     return world.nodes.values().stream().filter(node -> node.up).count()
         < new FailureMode(FailureMode.Kind.valueOf(failureMode.toUpperCase(Locale.ROOT)), 0)
-            .copiesToWrite(replicas);
+            .copiesToWrite(replicas == SimClient.AUTO ? 1 : replicas);
   }
 
   private void provision() {
@@ -129,6 +129,15 @@ final class ModelClaim {
                   .create(name, sizeBytes, replicas, failureMode, keepDeleted, parameters()));
       volume.growthBytes = (long) (sizeBytes * world.random.nextDouble());
       world.count("claims");
+      if (replicas == SimClient.AUTO) {
+        replicas = world.record(name).orElseThrow().spec().replicas();
+        world.count("auto_copies_" + (replicas + 1));
+        Violation.require(
+            replicas == 1 || (replicas == 2 && failureMode.equals("soft")),
+            "%s gets replicas=%d by default",
+            name,
+            replicas);
+      }
     } catch (RefusedException refused) {
       boolean permanent =
           refused.kind() == RefusedException.Kind.EXHAUSTED

@@ -134,6 +134,11 @@ final class ModelKubernetes
   }
 
   @Override
+  public List<NodeId> ready() {
+    return world.nodes.keySet().stream().filter(it -> cached(it).orElseThrow().ready()).toList();
+  }
+
+  @Override
   public Optional<Machine> read(NodeId node) {
     request();
     return cached(node);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Claims that operators, backup tools and deployment tools create, on the mixed run's model. */
 final class OperatorClaimsTest {
   private static final Map<String, String> WITH_TRASH = Map.of("ashlar.io/keep-deleted", "72h");
+  private static final Map<String, String> NO_TRASH = Map.of("ashlar.io/keep-deleted", "0");
 
   private final ModelTarget target = new ModelTarget();
   private final ModelSite site = new ModelSite(1, target, new HashMap<>(), this::timeline);
@@ -55,7 +56,7 @@ final class OperatorClaimsTest {
         "Cluster/db",
         Map.of("cnpg.io/cluster", "db", "cnpg.io/instanceName", name, "cnpg.io/instanceRole", role),
         Map.of());
-    return site.provision(name, Map.of());
+    return site.provision(name, NO_TRASH);
   }
 
   private void backUpAndDelete(VolumeId volume) {
@@ -124,10 +125,10 @@ final class OperatorClaimsTest {
 
   @Test
   void aPlanTakesTheNewestDataAndAsksAboutFormerMembers() {
-    VolumeId backedUp = claim("a", Map.of());
+    VolumeId backedUp = claim("a", NO_TRASH);
     VolumeId trashed = claim("b", WITH_TRASH);
     var _ = claim("c", Map.of());
-    VolumeId retired = claim("d", Map.of());
+    VolumeId retired = claim("d", NO_TRASH);
     passNightWithGroupBackup();
     site.delete(retired);
     describe("a", "", Map.of("tier", "db"), Map.of("serial", "1"));
@@ -173,7 +174,7 @@ final class OperatorClaimsTest {
   }
 
   @Test
-  void aClaimThatOutgrewItsManifestIsReportedAndHasATrash() {
+  void aClaimThatOutgrewItsManifestIsReportedAndStaysLongerInTheTrash() {
     describe(
         "grown",
         "",
@@ -187,6 +188,8 @@ final class OperatorClaimsTest {
         .containsExactly(grown);
 
     List.of(grown, other).forEach(site::delete);
+    timeline.run(Duration.ofHours(48));
+    timeline.runUntilCalm();
 
     assertThat(List.of(grown, other)).filteredOn(this::isTrashed).containsExactly(grown);
   }

@@ -2,6 +2,7 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
+import java.util.List;
 
 /** Checked at the moment at which automation gives something up. */
 final class SafetyChecks {
@@ -44,9 +45,18 @@ final class SafetyChecks {
           world.records().stream()
               .anyMatch(
                   it -> it.id().equals(volume.id) && it.membership().memberOn(node.id).isEmpty());
+      // The trash blocks no drain. It is lost with the machine if no node can take it.
+      boolean stranded =
+          world.trash.contains(volume.id)
+              && world.nodes.values().stream()
+                  .noneMatch(
+                      it ->
+                          it != node
+                              && new ConvergenceChecks(world).couldTake(it, List.of(replica)));
       Violation.require(
           !volume.wanted
               || !volume.isGood(replica)
+              || stranded
               || volume.writes == 0
               || waitsForItsDisk(world, node, volume)
               || volume

@@ -33,6 +33,12 @@ import java.util.stream.Collectors;
 /** The requests of users and of Kubernetes, as calls of one controller's services. */
 public final class SimClient {
   static final VolumeUse USE = new VolumeUse(true, "", "SINGLE_NODE_WRITER");
+
+  /** As a replica count, or a time in the trash: the request leaves it to the defaults. */
+  static final int AUTO = -1;
+
+  static final Duration KEEP_DEFAULT = Duration.ofHours(24);
+
   private static final OptionalLong ANY_REVISION = OptionalLong.empty();
 
   private final Services services;
@@ -46,7 +52,7 @@ public final class SimClient {
   }
 
   VolumeId create(String name, long sizeBytes, int replicas, String failureMode) {
-    return create(name, sizeBytes, replicas, failureMode, Duration.ZERO);
+    return create(name, sizeBytes, replicas, failureMode, KEEP_DEFAULT);
   }
 
   VolumeId create(
@@ -61,13 +67,14 @@ public final class SimClient {
       String failureMode,
       Duration keepDeleted,
       Map<String, String> more) {
-    Map<String, String> parameters =
-        new TreeMap<>(
-            Map.of("ashlar.io/replicas", "" + replicas, "ashlar.io/failure-mode", failureMode));
-    parameters.putAll(more);
-    if (!keepDeleted.isZero()) {
+    Map<String, String> parameters = new TreeMap<>(Map.of("ashlar.io/failure-mode", failureMode));
+    if (replicas != AUTO) {
+      parameters.put("ashlar.io/replicas", "" + replicas);
+    }
+    if (!keepDeleted.equals(KEEP_DEFAULT)) {
       parameters.put("ashlar.io/keep-deleted", keepDeleted.toSeconds() + "s");
     }
+    parameters.putAll(more);
     return services
         .volumes()
         .create(

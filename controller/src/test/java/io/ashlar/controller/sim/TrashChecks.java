@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A volume stays in the trash until it expires, since no application here fills a pool. Until then
+ * A volume stays in the trash until it expires, or a live volume may need its place. Until then
  * {@link SafetyChecks} protect its replicas like any others.
  */
 final class TrashChecks {
@@ -105,11 +105,42 @@ final class TrashChecks {
       if (record.filter(it -> it.visible() || it.trashed()).isEmpty()) {
         boolean expired =
             world.loop.since(each.firstRequestNanos).compareTo(each.claim.keepDeleted) >= 0;
-        Violation.require(expired, "%s is purged early: %s", each.claim.name, world.nodes.values());
-        world.count("trash_expired");
+        Violation.require(
+            expired || isInTheWay(each.claim.volume),
+            "%s is purged early: %s",
+            each.claim.name,
+            world.nodes.values());
+        world.count(expired ? "trash_expired" : "trash_yielded");
         purge(each.claim);
       }
     }
+  }
+
+  /** Its node is being emptied, or its pool could not take the largest live volume. */
+  private boolean isInTheWay(Truth volume) {
+    long largest =
+        world.records().stream()
+            .filter(it -> it.exists() && !it.trashed())
+            .flatMap(it -> world.truth(it.id()).replicas.stream())
+            .mapToLong(ModelReplica::bytes)
+            .max()
+            .orElse(0);
+    for (ModelReplica replica : volume.replicas) {
+      long promised =
+          replica.pool.replicas.values().stream()
+              .filter(it -> !it.volume.isGood(it) || !it.isWhole())
+              .mapToLong(
+                  it ->
+                      it.volume.replicas.stream().mapToLong(ModelReplica::bytes).max().orElse(0)
+                          - it.bytes())
+              .sum();
+      if (replica.pool.usedBytes() + promised + largest > 0.88 * replica.pool.capacityBytes
+          || world.controllers.running().stream()
+              .anyMatch(it -> it.cluster().nodes().isDraining(replica.node.id))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Those that the status reports as damaged. */

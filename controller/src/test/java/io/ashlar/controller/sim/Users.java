@@ -34,7 +34,7 @@ final class Users {
             world,
             "claim" + ++count,
             sizeBytes,
-            world.pick(List.of(0, 1, 1, 1, 2)),
+            world.pick(List.of(0, 1, SimClient.AUTO, SimClient.AUTO, 2)),
             world.pick(List.of("soft", "soft", "hard", "alwayson")));
     claim.wantsPod = true;
     claim.job = count % 4 == 2;
@@ -43,7 +43,10 @@ final class Users {
     claim.keepDeleted =
         world.pick(
             List.of(
-                Duration.ZERO, Duration.ofMinutes(10), Duration.ofDays(20), Duration.ofDays(90)));
+                Duration.ZERO,
+                Duration.ofMinutes(10),
+                SimClient.KEEP_DEFAULT,
+                Duration.ofDays(90)));
     claim.keepDeleted = useTrash ? claim.keepDeleted : Duration.ZERO;
     claim.dropsSnapshots = world.random.nextInt(4) > 0;
     world.claims.add(claim);

@@ -7,6 +7,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.SourceLink;
+import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.Member;
 import java.util.HashSet;
@@ -52,7 +53,9 @@ public record Family(VolumeRecord source, List<VolumeRecord> clones) {
    */
   public Optional<VolumeSpec> withoutUnneededReplicas() {
     VolumeSpec spec = source.spec();
-    if (source.copiesMissing() <= 0 || !source.snapshots().sourceDeleted() || clones.isEmpty()) {
+    if (source.copiesMissing() <= 0
+        || !(source.snapshots().sourceDeleted() || TrashEntry.isUnheld(source))
+        || clones.isEmpty()) {
       return Optional.empty();
     }
     Set<Integer> shared = new HashSet<>();
@@ -65,7 +68,7 @@ public record Family(VolumeRecord source, List<VolumeRecord> clones) {
     boolean onlyForClones =
         source.snapshots().all().stream()
             .allMatch(it -> it.hidden() && shared.contains(it.number()));
-    if (!onlyForClones || source.trashed() || needed >= spec.copies()) {
+    if (!onlyForClones || needed >= spec.copies()) {
       return Optional.empty();
     }
     FailureMode mode =

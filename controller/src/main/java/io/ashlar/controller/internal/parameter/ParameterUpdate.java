@@ -6,13 +6,12 @@ import io.ashlar.model.FailureMode;
 import io.ashlar.model.VolumeParameter;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * New parameter values for an existing volume. Empty ones are left unchanged.
  *
  * @param compression applies to blocks written afterwards
- * @param others the remaining parameters, normalised
+ * @param others the remaining parameters, normalised, among them {@code replicas=auto}
  */
 public record ParameterUpdate(
     Optional<Integer> replicas,
@@ -29,12 +28,22 @@ public record ParameterUpdate(
     return Parameters.changes(parameters);
   }
 
+  /** Whether the controller has yet to choose the count. Until then, the volume keeps its own. */
+  public boolean asksForAuto() {
+    return others.containsKey(VolumeParameter.REPLICAS.key());
+  }
+
+  public ParameterUpdate withReplicas(int count) {
+    return new ParameterUpdate(
+        Optional.of(count), failureMode, compression, Parameters.storable(others));
+  }
+
   public boolean isAppliedTo(VolumeSpec spec) {
     return applied(spec).equals(spec);
   }
 
   public VolumeSpec applied(VolumeSpec spec) {
-    Map<String, String> values = new TreeMap<>(others);
+    Map<String, String> values = Parameters.storable(others);
     replicas.ifPresent(it -> values.put(VolumeParameter.REPLICAS.key(), it.toString()));
     failureMode.ifPresent(it -> values.put(VolumeParameter.FAILURE_MODE.key(), it.text()));
     compression.ifPresent(it -> values.put(VolumeParameter.COMPRESSION.key(), it.text()));

@@ -24,10 +24,13 @@ import java.util.stream.Stream;
 /**
  * The effective parameters of a volume.
  *
+ * @param replicas the lower count if {@code auto}
+ * @param auto whether the volume gets a third copy where it can
  * @param settings all others, unless they have their default value
  */
 public record Parameters(
     int replicas,
+    boolean auto,
     FailureMode failureMode,
     Compression compression,
     boolean encryption,
@@ -80,11 +83,16 @@ public record Parameters(
     SortedMap<String, String> values = new TreeMap<>(source);
     values.remove(HINT_PRIMARY.key());
     ParameterLocks.lockedIn(own).forEach(it -> values.remove(it.key()));
+    // A cluster that cannot hold three copies gives the copy two, as it would a new volume.
+    if (FAILURE_MODE.in(values).equals(FailureMode.SOFT.text())
+        && !values.containsKey(FAILURE_TOLERANCE.key())
+        && !own.containsKey(FAILURE_MODE.key())) {
+      values.replace(REPLICAS.key(), "2", VolumeParameter.AUTO);
+    }
     values.putAll(own);
     if (!own.containsKey(FAILURE_MODE.key())
-        && failureMode(FAILURE_MODE.in(source)).tolerance()
-            > Integer.parseInt(REPLICAS.in(values))) {
-      values.put(FAILURE_MODE.key(), REPLICAS.in(values));
+        && failureMode(FAILURE_MODE.in(source)).tolerance() > replicasIn(values)) {
+      values.put(FAILURE_MODE.key(), String.valueOf(replicasIn(values)));
     }
     return values;
   }
@@ -93,7 +101,7 @@ public record Parameters(
   public static Parameters of(Map<String, String> base, Map<String, String> overrides) {
     SortedMap<String, String> values = new TreeMap<>(base);
     values.putAll(overrides);
-    int replicas = Integer.parseInt(REPLICAS.in(values));
+    int replicas = replicasIn(values);
     FailureMode mode = failureMode(FAILURE_MODE.in(values));
     // A new tolerance also replaces the number that an earlier one was turned into.
     boolean replacesNumber =
@@ -118,10 +126,26 @@ public record Parameters(
     }
     return new Parameters(
         replicas,
+        isAuto(values) && mode.equals(FailureMode.SOFT),
         mode,
         Compression.of(COMPRESSION.in(values)).orElseThrow(),
         ENCRYPTION.isTrueIn(values),
         settingsIn(values));
+  }
+
+  public static boolean isAuto(Map<String, String> values) {
+    return REPLICAS.in(values).equals(VolumeParameter.AUTO);
+  }
+
+  private static int replicasIn(Map<String, String> values) {
+    return isAuto(values) ? 1 : Integer.parseInt(REPLICAS.in(values));
+  }
+
+  /** For a volume's record, in which release 0.8.0 would not understand {@code auto}. */
+  public static SortedMap<String, String> storable(Map<String, String> values) {
+    SortedMap<String, String> stored = new TreeMap<>(values);
+    stored.remove(REPLICAS.key(), VolumeParameter.AUTO);
+    return stored;
   }
 
   private static Map<String, String> settingsIn(Map<String, String> values) {
@@ -143,7 +167,7 @@ public record Parameters(
   public static ParameterUpdate changes(Map<String, String> parameters) {
     SortedMap<String, String> rest = mutable(parameters);
     Optional<Integer> replicas =
-        Optional.ofNullable(rest.remove(REPLICAS.key())).map(Integer::valueOf);
+        isAuto(rest) ? Optional.empty() : Optional.of(Integer.valueOf(rest.remove(REPLICAS.key())));
     Optional<FailureMode> mode =
         Optional.ofNullable(rest.remove(FAILURE_MODE.key())).map(Parameters::failureMode);
     Optional<Compression> compression =

@@ -165,7 +165,7 @@ public final class FillAdmission {
         .toList();
   }
 
-  private static Optional<String> shortage(
+  private Optional<String> shortage(
       Ledger ledger,
       VolumeRecord volume,
       ToLongFunction<PoolState> kept,
@@ -183,6 +183,13 @@ public final class FillAdmission {
               : 0;
       if (free < Math.max(spared, kept.applyAsLong(account.pool()))) {
         long margin = Math.max(spared, ledger.policy().marginBytes(account.pool()));
+        if (!RestoreChanges.isScratch(volume)
+            && admission
+                .trash()
+                .request(
+                    account.id(), margin - free, "the data of volume " + volume.spec().name())) {
+          return Optional.of("waiting for the trash to free space on node " + account.id());
+        }
         return Optional.of(
             ("not enough space on node %s: at least %s is missing, with %s kept free for running"
                     + " volumes. Add a disk, or delete volumes or snapshots")

@@ -2,6 +2,7 @@ package io.ashlar.controller.internal.space;
 
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.Candidate;
+import io.ashlar.controller.placement.Candidates;
 import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.PoolState;
@@ -9,6 +10,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.state.internal.SourceLink;
+import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
@@ -49,6 +51,7 @@ public final class Ledger {
     long provisionedBytes;
     int copies;
     long committedBytes;
+    long trashBytes;
   }
 
   /**
@@ -136,7 +139,8 @@ public final class Ledger {
     for (Member member : volume.replicas()) {
       Tally pool = tally(member);
       if (pool != null) {
-        pool.provisionedBytes += volume.spec().sizeBytes();
+        pool.provisionedBytes += Candidates.provisionedBytes(volume);
+        pool.trashBytes += trashBytes(volume, member, footprint.orElse(Footprint.EMPTY));
         pool.copies++;
         if (footprint.isPresent() && member.state() != ReplicaState.FAILED) {
           copyClaim(volume, member, footprint(volume, member)).ifPresent(pool.claims::add);
@@ -153,6 +157,15 @@ public final class Ledger {
     return DataLoss.of(volume).replicas().isEmpty() ? footprint.atLeastBytes() : 0;
   }
 
+  private static long trashBytes(VolumeRecord volume, Member member, Footprint footprint) {
+    return TrashEntry.yields(volume) && member.inSync() ? footprint.atLeastBytes() : 0;
+  }
+
+  /** A lower bound of what the trash would give up for a rebuild in this pool. */
+  long trashBytes(Account account) {
+    return tallies.get(account.id()).trashBytes;
+  }
+
   /** Undoes {@link #store} and {@link #enter}. */
   private Optional<VolumeRecord> remove(VolumeId id) {
     VolumeRecord volume = volumes.containsKey(id) ? volumes.remove(id) : deleting.remove(id);
@@ -165,7 +178,9 @@ public final class Ledger {
     for (Member member : volume.replicas()) {
       Tally pool = tally(member);
       if (pool != null) {
-        pool.provisionedBytes -= volume.spec().sizeBytes();
+        pool.provisionedBytes -= Candidates.provisionedBytes(volume);
+        pool.trashBytes -=
+            trashBytes(volume, member, footprint == null ? Footprint.EMPTY : footprint);
         pool.copies--;
         if (footprint != null && member.state() != ReplicaState.FAILED) {
           pool.claims.removeIf(claim -> claim.volume().id().equals(id));

@@ -5,6 +5,7 @@ import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.SourceLink;
+import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import java.util.function.Predicate;
  * Shares the available space among all missing replicas: least redundant volumes first, then the
  * smallest. A replica that fits nowhere takes nothing, so it does not starve the others. Volumes
  * with no replica to copy from are left out. Linked clones come after their sources, and follow
- * them. Immutable.
+ * them. The trash gets no share, and its space counts as available. Immutable.
  */
 public final class RebuildPlan {
   /** Whether a missing replica can be built. */
@@ -59,11 +60,12 @@ public final class RebuildPlan {
     long availableBytes;
     long provisionableBytes;
 
-    Target(Account account, SpacePolicy policy, int position) {
+    Target(Account account, long trashBytes, SpacePolicy policy, int position) {
       this.position = position;
       node = account.node().node();
       pool = account.id();
-      availableBytes = account.freeAfter(Claim.Kind.COPY) - policy.marginBytes(account.pool());
+      availableBytes =
+          account.freeAfter(Claim.Kind.COPY) + trashBytes - policy.marginBytes(account.pool());
       provisionableBytes = policy.headroomBytes(account.node());
     }
   }
@@ -100,7 +102,8 @@ public final class RebuildPlan {
     this.ledger = ledger;
     for (Account account : ledger.accounts()) {
       if (account.node().node().inService() && !lost.contains(account.node().id())) {
-        targets.add(new Target(account, ledger.policy(), targets.size()));
+        targets.add(
+            new Target(account, ledger.trashBytes(account), ledger.policy(), targets.size()));
       }
     }
     List<Demand> unplaced = new ArrayList<>();
@@ -121,7 +124,10 @@ public final class RebuildPlan {
     List<Demand> demands = new ArrayList<>();
     for (VolumeRecord volume : volumes) {
       Redundancy left = Redundancy.of(ledger, volume, lost);
-      if (volume.exists() && left.inSync() > 0 && left.missing() > 0) {
+      if (volume.exists()
+          && !TrashEntry.yields(volume)
+          && left.inSync() > 0
+          && left.missing() > 0) {
         List<NodeId> holders = new ArrayList<>(left.staying()); // shared by the volume's demands
         holdersByVolume.put(volume.id(), holders);
         for (int index = 0; index < left.missing(); index++) {

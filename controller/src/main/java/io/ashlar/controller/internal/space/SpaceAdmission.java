@@ -9,6 +9,7 @@ import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.SourceLink;
+import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.controller.store.Records;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
@@ -56,6 +57,7 @@ public final class SpaceAdmission {
   private final SpaceView view;
   private final RunningLedger running;
   private final FillAdmission fills;
+  private final TrashSpace trash;
   private final ReentrantLock lock = new ReentrantLock();
   private final Map<Site, Abandoned> abandoned = new ConcurrentHashMap<>();
 
@@ -73,6 +75,7 @@ public final class SpaceAdmission {
     this.placement = placement;
     this.clock = clock;
     fills = new FillAdmission(this, clock);
+    trash = new TrashSpace(volumes, sizes, clock);
     view =
         new SpaceView(
             volumes,
@@ -86,6 +89,10 @@ public final class SpaceAdmission {
 
   public SpaceView view() {
     return view;
+  }
+
+  public TrashSpace trash() {
+    return trash;
   }
 
   public FillAdmission fills() {
@@ -197,6 +204,7 @@ public final class SpaceAdmission {
   public void trim() {
     running.dropIfExpired();
     view.dropIfExpired();
+    trash.trim();
   }
 
   /** Whether some pool may not take its copies. Never waits for an admission's write. */
@@ -236,6 +244,10 @@ public final class SpaceAdmission {
     List<Placement.Chosen> anywhere = place(now, volume, request, Map.of()).chosen();
     if (redundancy.inSync() == 0 || anywhere.isEmpty()) {
       return Optional.empty();
+    }
+    if (TrashEntry.yields(volume)) {
+      return place(now, volume, request, now.reservedBelow(Integer.MAX_VALUE)).chosen().stream()
+          .findFirst();
     }
     int rank = redundancy.rank();
     List<Placement.Chosen> inTurn =

@@ -27,6 +27,7 @@ public record Checklist(List<Item> items) {
    * @param unavailableTargets those that hold its other undamaged backups
    * @param proven an undamaged backup has passed a drill
    * @param replicas in total
+   * @param raisable it has two replicas, and could have a third
    * @param zones how many have a replica
    */
   record Volume(
@@ -37,6 +38,7 @@ public record Checklist(List<Item> items) {
       boolean proven,
       boolean trash,
       int replicas,
+      boolean raisable,
       long zones) {}
 
   /**
@@ -70,8 +72,8 @@ public record Checklist(List<Item> items) {
                     "trash",
                     it -> !it.trash,
                     "that a deletion would destroy at once",
-                    "Set the chart value trash.keepDeleted, or their parameter keep-deleted, to a"
-                        + " time such as 24h.")
+                    "Remove the 0 from the chart value trash.keepDeleted, or set their parameter"
+                        + " keep-deleted to a time such as 24h.")
                 .orElse(passed("trash", "Every volume would go to the trash.")),
             rules
                 .reported("key", FindingCode.CLUSTER_KEY_NOT_SAVED)
@@ -82,6 +84,16 @@ public record Checklist(List<Item> items) {
                     it -> it.replicas < 2,
                     "with a single replica",
                     "Run 'ashlar volume replicate --all'.")
+                .or(
+                    () ->
+                        rules.lacking(
+                            "replicas",
+                            Volume::raisable,
+                            "that can acknowledge a write on one node, although a third copy would"
+                                + " fit",
+                            "Run 'ashlar volume replicate --all --replicas auto'. If their"
+                                + " StorageClass sets ashlar.io/replicas, delete it and create it"
+                                + " again without that parameter; its volumes are unaffected."))
                 .orElse(passed("replicas", "Every volume is set to two or more replicas.")),
             rules
                 .reported(
@@ -109,7 +121,7 @@ public record Checklist(List<Item> items) {
                         it -> it.replicas > 1 && it.zones < 2,
                         "with all replicas in one zone",
                         "Check their placement parameters, and the free space in the other zones.")
-                    .orElse(passed("zones", "Every replicated volume is in several zones.")),
+                    .orElse(spread(volumes)),
             // A node that does not respond has not reported its front-end.
             rules
                 .reported(
@@ -119,6 +131,17 @@ public record Checklist(List<Item> items) {
                     FindingCode.NODE_UNREACHABLE,
                     FindingCode.CONTROLLER_STARTING)
                 .orElse(passed("front-ends", "No node reports a limited front-end."))));
+  }
+
+  private static Item spread(List<Volume> volumes) {
+    boolean uneven = volumes.stream().anyMatch(it -> it.replicas > 2 && it.zones == 2);
+    return passed(
+        "zones",
+        "Every replicated volume is in several zones."
+            + (uneven
+                ? " Some have most of their replicas in one of two zones, whose loss stops their"
+                    + " writes until a rebuild."
+                : ""));
   }
 
   private static String backupRemedy(SortedMap<String, Boolean> schedules) {

@@ -5,6 +5,7 @@ import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.schedule.DrillState;
+import io.ashlar.controller.internal.volume.AutoReplicas;
 import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeStatus;
@@ -75,8 +76,7 @@ public record ChecklistService(
 
   /** Standbys, unfinished restores and temporary claims hold only copies of other data. */
   private static boolean needsProtection(VolumeRecord volume) {
-    return volume.exists()
-        && !volume.trashed()
+    return volume.visible()
         && !RestoreChanges.isScratch(volume)
         && RestoreChanges.active(volume).isEmpty()
         && volume.spec().claimMetadata().filter(ClaimMetadata::temporary).isEmpty();
@@ -105,8 +105,9 @@ public record ChecklistService(
             .min(Comparator.naturalOrder()),
         unavailable,
         DrillState.provenAmong(good).isPresent(),
-        !trash.keepFor(volume).isZero(),
+        !trash.keepFor(cluster, volume).isZero(),
         volume.spec().copies(),
+        new AutoReplicas(cluster).mayRaise(volume),
         countZones(volume.replicas().stream().map(it -> zones.getOrDefault(it.node(), ""))));
   }
 

@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.CatalogLoad;
 import io.ashlar.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,11 +18,6 @@ final class LimitFindings {
 
   /** A schedule may keep 900. */
   private static final int SNAPSHOTS_NEAR = 950;
-
-  /**
-   * What a node's recovery catalog holds. An encrypted replica takes the space of one and a half.
-   */
-  private static final int CATALOG_REPLICAS = 1500;
 
   private LimitFindings() {}
 
@@ -69,18 +65,14 @@ final class LimitFindings {
                   + " node.maxVolumes (--max-volumes), or add a node.",
               "ashlar node get " + node));
     }
-    List<VolumeRecord> replicas =
-        volumes.stream().filter(it -> it.membership().memberOn(node).isPresent()).toList();
-    long weight =
-        replicas.size() + replicas.stream().filter(it -> it.key().isPresent()).count() / 2;
-    if (weight * 10 >= CATALOG_REPLICAS * 8L) {
+    CatalogLoad catalog = CatalogLoad.of(node, volumes);
+    if (catalog.isNearlyFull()) {
       findings.add(
           new Finding(
               Severity.WARNING,
               FindingCode.LIMIT_NEAR,
               "Node %s has %d replicas, and its recovery catalog holds about %d."
-                  .formatted(
-                      node, replicas.size(), CATALOG_REPLICAS * (long) replicas.size() / weight),
+                  .formatted(node, catalog.replicas(), catalog.capacity()),
               "Beyond that, new volumes cannot be recovered from its disks if the metadata store is"
                   + " lost. Add nodes, or delete volumes.",
               "ashlar node get " + node));

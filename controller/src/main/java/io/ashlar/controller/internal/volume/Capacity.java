@@ -2,6 +2,7 @@ package io.ashlar.controller.internal.volume;
 
 import io.ashlar.controller.internal.parameter.Parameters;
 import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.Candidate;
@@ -11,6 +12,7 @@ import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -48,10 +50,11 @@ public record Capacity(long availableBytes, long volumeBytesMax) {
     if (node.isPresent() && lacksPlugin(cluster.nodes(), named(cluster.nodes(), node.get()))) {
       return new Capacity(0, 0);
     }
+    Map<PoolId, Long> trash = cluster.space().trash().reclaimableBytes();
     List<Long> headrooms =
         eligible(cluster, parameters).stream()
             .filter(candidate -> candidate.node().inService())
-            .filter(candidate -> candidate.pool().filter(space::acceptsReplicas).isPresent())
+            .filter(candidate -> acceptsReplicas(space, candidate, trash))
             .map(space::headroomBytes)
             .sorted(Comparator.reverseOrder())
             .toList();
@@ -61,7 +64,27 @@ public record Capacity(long availableBytes, long volumeBytesMax) {
     int copies = Math.min(parameters.replicas() + 1, headrooms.size());
     long sum = headrooms.stream().mapToLong(Long::longValue).sum();
     long largest = Math.min(headrooms.get(copies - 1), Blocks.VOLUME_BYTES_MAX);
-    return new Capacity(wholeBlocks(sum / copies), wholeBlocks(largest));
+    // Where the third copy does not fit, auto makes do with two, so only the total is lower.
+    boolean three =
+        parameters.auto()
+            && new AutoReplicas(cluster)
+                    .rooms(PlacementRules.of(parameters.settings(), List.of()), 1)
+                    .size()
+                >= 3;
+    long available = three && headrooms.size() >= 3 ? Math.max(sum / 3, largest) : sum / copies;
+    return new Capacity(wholeBlocks(available), wholeBlocks(largest));
+  }
+
+  /** The trash gives way to a new replica. */
+  private static boolean acceptsReplicas(
+      SpacePolicy space, Candidate node, Map<PoolId, Long> trash) {
+    if (node.pool().isEmpty()) {
+      return false;
+    }
+    PoolState pool = node.pool().get();
+    return space.acceptsReplicas(pool)
+        || pool.freeBytes() + trash.getOrDefault(new PoolId(node.id(), pool.name()), 0L)
+            > space.reservedBytes(pool);
   }
 
   /**

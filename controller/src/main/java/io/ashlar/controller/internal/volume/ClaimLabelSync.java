@@ -135,7 +135,9 @@ public final class ClaimLabelSync {
 
   private void apply(Versioned<VolumeRecord> volume, ClaimState before, ClaimState claim) {
     VolumeRecord record = volume.value();
-    Map<String, String> changes = LabelEdits.changes(record, before.labels(), claim.labels());
+    Map<String, String> changes =
+        new AutoReplicas(cluster)
+            .resolve(record, LabelEdits.changes(record, before.labels(), claim.labels()));
     ParameterLocks.requireKept(Parameters.ofVolume(record), changes);
     VolumeSpec next = Parameters.changes(changes).applied(record.spec()).withClaim(claim, changes);
     DiskClassChecks.requireChange(cluster, record.spec(), next);
@@ -157,7 +159,8 @@ public final class ClaimLabelSync {
         .isEmpty()) {
       return;
     }
-    Map<String, String> differing = LabelEdits.changes(record, Map.of(), claim.labels());
+    Map<String, String> differing =
+        Parameters.storable(LabelEdits.changes(record, Map.of(), claim.labels()));
     if (!differing.isEmpty()) {
       events.volume(
           record.id(),

@@ -85,6 +85,19 @@ public final class NewVolumeSettings {
         .filter(it -> !it.equals(parameter.defaultValue()));
   }
 
+  /** Whether the volume gets one more copy than its spec has, where it can. */
+  boolean hasAutoReplicas() {
+    return effective.auto();
+  }
+
+  /** Whether the count is that of a source or a backup, and not one that the request names. */
+  boolean inheritsReplicas() {
+    String key = VolumeParameter.REPLICAS.key();
+    return !parameters.containsKey(key)
+        && !labels.containsKey(key)
+        && (template.isPresent() || defaults.containsKey(key));
+  }
+
   /** Empty if nothing asks for it or against it. */
   Optional<Boolean> encryption() {
     String key = VolumeParameter.ENCRYPTION.key();
@@ -101,8 +114,8 @@ public final class NewVolumeSettings {
             effective.replicas(),
             effective.failureMode(),
             effective.compression(),
-            parameters,
-            labels,
+            Parameters.storable(parameters),
+            Parameters.storable(labels),
             request.uses(),
             settings(source, levelReached),
             upgraded ? allowedTopologies() : List.of(),

@@ -18,18 +18,21 @@ import java.util.Optional;
 /**
  * Decides whether a deleted volume goes to the trash.
  *
- * @param keepDeleted for volumes without the parameter; zero for no trash
+ * @param keepDeleted for volumes without the parameter; empty for the default, zero for no trash
  * @param claims empty without an orchestrator
  */
-public record TrashPolicy(Duration keepDeleted, Optional<ClaimObjects> claims) {
-  public static final TrashPolicy OFF = new TrashPolicy(Duration.ZERO, Optional.empty());
+public record TrashPolicy(Optional<Duration> keepDeleted, Optional<ClaimObjects> claims) {
+  public static final TrashPolicy OFF =
+      new TrashPolicy(Optional.of(Duration.ZERO), Optional.empty());
+
+  private static final Duration KEEP_DEFAULT = Duration.ofHours(24);
 
   /** Long enough to notice that a tool has replaced a claim, also over a weekend. */
   private static final Duration KEEP_OUTDATED = Duration.ofDays(3);
 
   /** Empty if the volume is deleted at once. An unfinished restore holds nothing but a backup. */
   Optional<TrashEntry> entryFor(Cluster cluster, VolumeRecord volume) {
-    Duration keep = keepFor(volume);
+    Duration keep = keepFor(cluster, volume);
     if (keep.isZero()
         || !volume.visible()
         || RestoreChanges.isScratch(volume)
@@ -53,17 +56,29 @@ public record TrashPolicy(Duration keepDeleted, Optional<ClaimObjects> claims) {
   }
 
   /** How long the volume is set to stay in the trash; zero for not at all. */
-  public Duration keepFor(VolumeRecord volume) {
+  public Duration keepFor(Cluster cluster, VolumeRecord volume) {
     String own = VolumeParameter.KEEP_DELETED.in(volume.spec().settings());
-    return own.isEmpty() ? defaultFor(volume) : Durations.parse(own);
+    if (!own.isEmpty()) {
+      return Durations.parse(own);
+    }
+    // Below the trash's feature level, the default must not refuse every deletion.
+    Duration keep =
+        keepDeleted.orElse(cluster.volumes().allows(Feature.TRASH) ? KEEP_DEFAULT : Duration.ZERO);
+    // A tool that cannot apply its manifest may delete the claim and create it again.
+    boolean outdated = volume.spec().claimMetadata().flatMap(ClaimMetadata::outdatedIn).isPresent();
+    return outdated && keep.compareTo(KEEP_OUTDATED) < 0 ? KEEP_OUTDATED : keep;
   }
 
-  /** A tool that cannot apply its manifest may delete the claim and create it again. */
-  private Duration defaultFor(VolumeRecord volume) {
-    return keepDeleted.isZero()
-            && volume.spec().claimMetadata().flatMap(ClaimMetadata::outdatedIn).isPresent()
-        ? KEEP_OUTDATED
-        : keepDeleted;
+  /**
+   * Whether a new volume may take the name of this one in the trash, which purges it. Kubernetes
+   * never reuses a name, so a request for that of a former claim's volume is a mistake. A volume
+   * also stays if its own parameter asks for the trash, or if it is a mirror's former primary.
+   */
+  static boolean yieldsName(VolumeRecord volume) {
+    return TrashEntry.yields(volume)
+        && volume.trash().orElseThrow().claim().isEmpty()
+        && VolumeParameter.KEEP_DELETED.in(volume.spec().settings()).isEmpty()
+        && RestoreChanges.active(volume).isEmpty();
   }
 
   /**

@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.parameter.Parameters;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
+import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.internal.snapshot.SnapshotContent;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
@@ -37,6 +38,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.Feature;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,11 +55,17 @@ import org.slf4j.LoggerFactory;
 final class VolumeCreator {
   private static final Logger log = LoggerFactory.getLogger(VolumeCreator.class);
 
+  /** How long after its start a controller expects the nodes of a new cluster to register. */
+  private static final Duration REGISTRATION_MAX = Duration.ofMinutes(2);
+
+  private static final Duration POLL = Duration.ofMillis(250);
+
   private final Cluster cluster;
   private final Reconciliation reconciliation;
   private final SnapshotService snapshots;
   private final ClaimSource claims;
   private final DataKeys keys;
+  private final AutoReplicas auto;
 
   VolumeCreator(
       Cluster cluster,
@@ -70,6 +78,7 @@ final class VolumeCreator {
     this.snapshots = snapshots;
     this.claims = claims;
     this.keys = keys;
+    this.auto = new AutoReplicas(cluster);
   }
 
   /** A valid request, with its parameters normalised and merged. */
@@ -87,14 +96,70 @@ final class VolumeCreator {
     Validated wanted = new Validated(request, validate(request), template, seed);
     String key = VolumeKeys.ofName(request.name());
     while (true) {
+      Optional<Versioned<VolumeRecord>> stored = cluster.volumes().get(key);
+      if (stored.isPresent() && yieldsName(stored.get().value(), wanted)) {
+        var _ = cluster.space().trash().purge(stored.get());
+        continue;
+      }
       Optional<VolumeRecord> existing =
-          cluster.volumes().get(key).map(Versioned::value).or(() -> begin(key, wanted, deadline));
+          stored.map(Versioned::value).or(() -> begin(key, wanted, deadline));
       if (existing.isPresent() && existing.get().operations().deleting().isEmpty()) {
         requireMatch(existing.get(), wanted);
         return awaitCreation(key, existing.get(), deadline);
       }
+      if (existing.isEmpty() && cluster.volumes().get(key).isEmpty() && !deadline.pause(POLL)) {
+        throw new RefusedException(
+            Kind.IN_PROGRESS,
+            "creation of volume '%s' is still in progress: the trash is freeing space for it."
+                + " Retry.",
+            request.name());
+      }
       awaitDeletion(key, request.name(), deadline);
     }
+  }
+
+  /** Checks the request first, since one that is refused must not cost the old volume. */
+  private boolean yieldsName(VolumeRecord old, Validated wanted) {
+    VolumeRequest request = wanted.request;
+    if (!TrashPolicy.yieldsName(old)
+        || !old.spec().name().equals(request.name())
+        || !cluster.isSure(old)) {
+      return false;
+    }
+    NewVolumeSettings settings = settings(wanted);
+    switch (request.source()) {
+      case Empty _ -> {
+        VolumeSpec spec =
+            settings.spec(
+                Sizes.forNew(request.size(), request.uses()),
+                Optional.empty(),
+                cluster.volumes()::allowsLevel);
+        DiskClassChecks.requireLevel(cluster, spec);
+        Placement.Plan plan =
+            place(spec, Optional.empty(), wanted.seed.isPresent(), settings.preferred());
+        if (plan.chosen().size() + plan.shortfalls().size() < spec.copiesToWrite()) {
+          throw tooFewNodes(spec, plan, settings);
+        }
+      }
+      case FromSnapshot(String id) -> {
+        var _ = Sizes.forClone(request.size(), request.uses(), snapshots.requireContent(id).info());
+      }
+      case FromVolume(String id) -> {
+        if (cluster.cachedVolume(id).filter(VolumeRecord::visible).isEmpty()) {
+          throw VolumeRecords.notFound(id);
+        }
+      }
+    }
+    return true;
+  }
+
+  private NewVolumeSettings settings(Validated wanted) {
+    return new NewVolumeSettings(
+        claims,
+        wanted.request,
+        wanted.parameters,
+        wanted.template,
+        wanted.seed.map(RestoreSeed::defaults).orElse(Map.of()));
   }
 
   Optional<RestoreFrom> restoreTarget(VolumeRequest request) {
@@ -114,16 +179,13 @@ final class VolumeCreator {
     return parameters;
   }
 
-  /** Places the replicas and writes the record. Empty if a concurrent request wrote it first. */
+  /**
+   * Places the replicas and writes the record. Empty if a concurrent request wrote it first, or if
+   * the trash has yet to free space.
+   */
   private Optional<VolumeRecord> begin(String key, Validated wanted, Deadline deadline) {
     VolumeRequest request = wanted.request;
-    NewVolumeSettings settings =
-        new NewVolumeSettings(
-            claims,
-            request,
-            wanted.parameters,
-            wanted.template,
-            wanted.seed.map(RestoreSeed::defaults).orElse(Map.of()));
+    NewVolumeSettings settings = settings(wanted);
     if (settings.restoreTarget().isPresent() && request.claimName().isEmpty()) {
       throw Checks.invalid(
           "%s applies only to Kubernetes claims: use 'ashlar backup restore' for other volumes",
@@ -166,25 +228,79 @@ final class VolumeCreator {
             settings.encryption());
     Optional<SnapshotContent> linkable =
         source.filter(it -> CloneModes.mayLink(cluster, spec, it.volume()));
+    Function<VolumeSpec, Sites> planner =
+        each -> sites(each, source, linkable, wanted.seed.isPresent(), preferred);
     Supplier<Optional<VolumeRecord>> write =
         () -> {
-          Optional<Placement.Plan> linked =
-              linkable
-                  .map(
-                      it ->
-                          cluster
-                              .space()
-                              .planLinkedClone(
-                                  placementRequest(spec, source, preferred), it.volume()))
-                  .filter(it -> !it.chosen().isEmpty());
-          Placement.Plan plan =
-              linked.orElseGet(() -> place(spec, source, wanted.seed.isPresent(), preferred));
-          return record(key, wanted, spec, source, linked.isPresent(), dataKey, plan);
+          Sites sites =
+              settings.hasAutoReplicas()
+                  ? chooseCopies(spec, source, wanted.seed.isPresent(), planner)
+                  : planner.apply(spec);
+          if (cluster
+                  .space()
+                  .trash()
+                  .request(sites.plan, sites.spec.copies(), "the new volume " + spec.name())
+              > 0) {
+            return Optional.empty();
+          }
+          requirePlaced(sites, source, settings);
+          return record(key, wanted, source, dataKey, sites);
         };
     // A clone's record claims space at once, and a member's its node.
     return source.isPresent() || MemberGroup.of(spec).isPresent()
         ? cluster.space().exclusively(_ -> write.get())
         : write.get();
+  }
+
+  /** Where the replicas of a spec would go. */
+  private record Sites(VolumeSpec spec, Placement.Plan plan, boolean linked) {}
+
+  private Sites sites(
+      VolumeSpec spec,
+      Optional<SnapshotContent> source,
+      Optional<SnapshotContent> linkable,
+      boolean seeded,
+      List<Map<String, String>> preferred) {
+    if (linkable.isPresent()) {
+      Placement.Plan linked =
+          cluster
+              .space()
+              .planLinkedClone(placementRequest(spec, source, preferred), linkable.get().volume());
+      if (!linked.chosen().isEmpty()) {
+        return new Sites(spec, linked, true);
+      }
+    }
+    return new Sites(spec, place(spec, source, seeded, preferred), false);
+  }
+
+  /** Three copies, unless the volume would then start with too few to write. */
+  private Sites chooseCopies(
+      VolumeSpec two,
+      Optional<SnapshotContent> source,
+      boolean seeded,
+      Function<VolumeSpec, Sites> planner) {
+    if (auto.allowsThree(two, source, seeded)) {
+      Sites three = planner.apply(two.withCopies(AutoReplicas.THREE_COPIES, two.failureMode()));
+      int sites =
+          three.plan.chosen().size()
+              + cluster.space().trash().wouldFit(three.plan, three.spec.copies());
+      // A new volume rather waits for a rebooting node than lacks a copy for good.
+      if (sites + (source.isEmpty() ? three.plan.unreachable() : 0) >= three.spec.copiesToWrite()) {
+        return three;
+      }
+    } else if (isNewCluster() && auto.awaitsNodes(two)) {
+      throw new RefusedException(
+          Kind.UNREACHABLE,
+          "volume '%s' waits for the storage nodes that are still starting, so that it gets three"
+              + " copies. Retry.",
+          two.name());
+    }
+    return planner.apply(two);
+  }
+
+  private boolean isNewCluster() {
+    return cluster.nodes().uptime().compareTo(REGISTRATION_MAX) < 0
+        && cluster.volumes().cached().all().isEmpty();
   }
 
   private Optional<SnapshotContent> source(VolumeRequest request, Deadline deadline) {
@@ -243,35 +359,48 @@ final class VolumeCreator {
     return nodes;
   }
 
+  private static void requirePlaced(
+      Sites sites, Optional<SnapshotContent> source, NewVolumeSettings settings) {
+    // One replica is enough for a clone: the others are rebuilt from it.
+    if (source.isPresent() && sites.plan.chosen().isEmpty()) {
+      throw noSiteFor(sites.spec, source.get(), sites.plan);
+    }
+    if (source.isEmpty() && sites.plan.chosen().size() < sites.spec.copiesToWrite()) {
+      throw tooFewNodes(sites.spec, sites.plan, settings);
+    }
+  }
+
+  private static RefusedException tooFewNodes(
+      VolumeSpec spec, Placement.Plan plan, NewVolumeSettings settings) {
+    // The provisioner retries RESOURCE_EXHAUSTED only after a minute.
+    boolean temporary = plan.chosen().size() + plan.unreachable() >= spec.copiesToWrite();
+    String remedy = "Add nodes or disks, or request less space or fewer replicas.";
+    if (settings.inheritsReplicas() && !plan.chosen().isEmpty()) {
+      remedy =
+          "The replica count and the failure mode come from the backup. Add nodes, or give the parameter replicas=%d."
+              .formatted(plan.chosen().size() - 1);
+    }
+    return new RefusedException(
+            temporary ? Kind.UNREACHABLE : Kind.EXHAUSTED,
+            "volume '%s' with %d replicas and failure mode %s needs %d nodes, %d can take a"
+                + " replica; %s",
+            spec.name(),
+            spec.replicas(),
+            spec.failureMode().text(),
+            spec.copiesToWrite(),
+            plan.chosen().size(),
+            plan.reasons())
+        .withRemedy(temporary ? "" : remedy);
+  }
+
   private Optional<VolumeRecord> record(
       String key,
       Validated wanted,
-      VolumeSpec spec,
       Optional<SnapshotContent> source,
-      boolean linked,
       Optional<WrappedKey> dataKey,
-      Placement.Plan plan) {
-    // One replica is enough for a clone: the others are rebuilt from it.
-    int needed = source.isPresent() ? 1 : spec.failureMode().copiesToWrite(spec.replicas());
-    if (source.isPresent() && plan.chosen().isEmpty()) {
-      throw noSiteFor(spec, source.get(), plan);
-    }
-    if (plan.chosen().size() < needed) {
-      // The provisioner retries RESOURCE_EXHAUSTED only after a minute.
-      boolean temporary = plan.chosen().size() + plan.unreachable() >= needed;
-      throw new RefusedException(
-              temporary ? Kind.UNREACHABLE : Kind.EXHAUSTED,
-              "volume '%s' with %d replicas and failure mode %s needs %d nodes, %d can take a"
-                  + " replica; %s",
-              spec.name(),
-              spec.replicas(),
-              spec.failureMode().text(),
-              needed,
-              plan.chosen().size(),
-              plan.reasons())
-          .withRemedy(
-              temporary ? "" : "Add nodes or disks, or request less space or fewer replicas.");
-    }
+      Sites sites) {
+    VolumeSpec spec = sites.spec;
+    Placement.Plan plan = sites.plan;
     List<Member> members = plan.chosen().stream().map(cluster::newMember).toList();
     VolumeRecord blank =
         VolumeRecord.wanted(
@@ -285,7 +414,8 @@ final class VolumeCreator {
             .map(
                 it ->
                     blank.from(
-                        linked ? it.asSource().withLink(SourceLink.NEW) : it.asSource(), it.info()))
+                        sites.linked ? it.asSource().withLink(SourceLink.NEW) : it.asSource(),
+                        it.info()))
             .orElse(blank)
             .withEra(cluster.clock().age().era());
     if (members.size() < spec.copies()) {
@@ -313,7 +443,7 @@ final class VolumeCreator {
       VolumeSpec clone, SnapshotContent source, Placement.Plan plan) {
     SortedMap<NodeId, String> rejected = new TreeMap<>(plan.rejected());
     rejected.keySet().retainAll(source.nodes());
-    Placement.Plan asked = new Placement.Plan(List.of(), rejected);
+    Placement.Plan asked = new Placement.Plan(List.of(), rejected, List.of());
     return new RefusedException(
         asked.unreachable() > 0 ? Kind.UNREACHABLE : Kind.EXHAUSTED,
         "clone '%s' must start on a node with an in-sync replica of its source, and none can take"
@@ -368,7 +498,7 @@ final class VolumeCreator {
             .equals(wanted.seed.map(it -> it.restore().source().id()))) {
       throw differs(name, "its source");
     }
-    if (!old.parameters().equals(wanted.parameters)) {
+    if (!old.parameters().equals(Parameters.storable(wanted.parameters))) {
       throw differs(name, "its parameters, " + new TreeMap<>(old.parameters()));
     }
     if (!new HashSet<>(old.uses()).equals(new HashSet<>(request.uses()))) {

@@ -92,9 +92,11 @@ public final class VolumeService {
    */
   public void modify(String volumeId, Map<String, String> parameters, Deadline deadline) {
     Checks.requireVolumeId(volumeId);
-    VolumeUpdate update = new VolumeUpdate(Optional.empty(), ParameterUpdate.parse(parameters));
+    Map<String, String> wanted = Parameters.mutable(parameters);
     VolumeRecord record = records.require(volumeId).value();
-    ParameterLocks.requireKept(Parameters.ofVolume(record), Parameters.mutable(parameters));
+    Map<String, String> changes = new AutoReplicas(cluster).resolve(record, wanted);
+    VolumeUpdate update = new VolumeUpdate(Optional.empty(), ParameterUpdate.parse(changes));
+    ParameterLocks.requireKept(Parameters.ofVolume(record), changes);
     Capacity.requireWritable(cluster, record, update.applied(record.spec()));
     var _ = update(volumeId, update, OptionalLong.empty(), deadline);
   }

@@ -30,9 +30,12 @@ final class VolumeUpdater {
   }
 
   VolumeRecord update(
-      String volumeId, VolumeUpdate update, OptionalLong atRevision, Deadline deadline) {
+      String volumeId, VolumeUpdate wanted, OptionalLong atRevision, Deadline deadline) {
     Versioned<VolumeRecord> found = records.require(volumeId);
     VolumeRecord before = found.value();
+    VolumeUpdate update =
+        new VolumeUpdate(
+            wanted.size(), new AutoReplicas(cluster).resolve(before, wanted.parameters()));
     // A retry carries the revision from before the first attempt.
     OptionalLong expected = update.isAppliedTo(before.spec()) ? OptionalLong.empty() : atRevision;
     VolumeRecords.requireRevision(found, expected);

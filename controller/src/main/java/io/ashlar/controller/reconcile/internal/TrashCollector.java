@@ -5,24 +5,20 @@ import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.space.ReplicaSizes;
+import io.ashlar.controller.internal.space.TrashSpace;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.PoolState;
-import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Purges the volumes in the trash that have expired, and the oldest ones of a pool in which writes
@@ -34,26 +30,17 @@ public final class TrashCollector {
 
   private final Cluster cluster;
   private final Events events;
-  private final ReplicaSizes sizes;
+  private final TrashSpace trash;
   private final WritePressure pressure;
-
-  /** When each volume that is being deleted was last seen with its replicas. */
-  private final Map<Freed, Long> freedAtNanos = new HashMap<>();
-
-  /** Space that a pool is about to get back. */
-  private record Freed(Member member, VolumeId volume, long bytes) {}
 
   public TrashCollector(Cluster cluster, Events events) {
     this.cluster = cluster;
     this.events = events;
-    this.sizes = ReplicaSizes.observedBy(cluster.nodes());
-    this.pressure = new WritePressure(cluster, sizes);
+    this.trash = cluster.space().trash();
+    this.pressure = new WritePressure(cluster, ReplicaSizes.observedBy(cluster.nodes()));
   }
 
   public void step() {
-    long nanos = cluster.platform().nanos();
-    freedAtNanos.replaceAll((it, at) -> isBeingDeleted(it) ? nanos : at);
-    freedAtNanos.values().removeIf(at -> nanos - at > REPORT_DELAY_MAX.toNanos());
     pressure.forgetOldSamples();
     List<Versioned<VolumeRecord>> purgeable = purgeable();
     if (purgeable.isEmpty()) {
@@ -69,7 +56,7 @@ public final class TrashCollector {
         if (gate.mayYield(point)) {
           kept.add(volume);
         }
-      } else if (purge(volume)) {
+      } else if (trash.purge(volume)) {
         events.volume(
             volume.value().id(),
             Events.normal(
@@ -87,14 +74,6 @@ public final class TrashCollector {
     }
   }
 
-  private boolean isBeingDeleted(Freed freed) {
-    return VolumeKeys.ofId(freed.volume().value())
-        .flatMap(cluster.volumes().cached()::get)
-        .filter(it -> it.value().id().equals(freed.volume()))
-        .flatMap(_ -> sizes.of(freed.member(), freed.volume()))
-        .isPresent();
-  }
-
   private List<Versioned<VolumeRecord>> purgeable() {
     return cluster.volumes().cached().withTerm(TrashEntry.TERM).stream()
         .filter(it -> cluster.isSure(it.value()) && !it.value().trash().orElseThrow().held())
@@ -106,13 +85,9 @@ public final class TrashCollector {
     for (Iterator<Versioned<VolumeRecord>> each = oldestFirst.iterator();
         each.hasNext() && isShort(node, pool); ) {
       Versioned<VolumeRecord> volume = each.next();
-      long bytes =
-          volume.value().membership().members().stream()
-              .filter(it -> PoolId.of(it).equals(new PoolId(node, pool.name())))
-              .mapToLong(it -> freedBytes(volume.value(), it))
-              .sum();
+      long bytes = trash.bytesOf(volume.value(), new PoolId(node, pool.name()));
       if (bytes > 0) {
-        if (!purge(volume)) {
+        if (!trash.purge(volume)) {
           return; // it may still be the oldest, so no younger one takes its turn
         }
         each.remove();
@@ -131,33 +106,7 @@ public final class TrashCollector {
   }
 
   private boolean isShort(NodeId node, PoolState pool) {
-    long freed =
-        freedAtNanos.keySet().stream()
-            .filter(it -> PoolId.of(it.member()).equals(new PoolId(node, pool.name())))
-            .mapToLong(Freed::bytes)
-            .sum();
-    return pressure.shortfall(new PoolId(node, pool.name()), pool) > freed;
-  }
-
-  /** Snapshots outlive their volume and keep its replicas, so purging it would free nothing. */
-  private long freedBytes(VolumeRecord volume, Member member) {
-    return volume.snapshots().all().isEmpty()
-        ? sizes.of(member, volume.id()).map(ReplicaSizes.Size::atMostBytes).orElse(0L)
-        : 0;
-  }
-
-  /** False if the record has changed, as it does when a restore begins. */
-  private boolean purge(Versioned<VolumeRecord> volume) {
-    VolumeRecord record = volume.value();
-    List<Freed> freed =
-        record.replicas().stream()
-            .map(it -> new Freed(it, record.id(), freedBytes(record, it)))
-            .filter(it -> it.bytes() > 0)
-            .toList();
-    if (cluster.volumes().swap(volume, TrashEntry.purged(record)).isEmpty()) {
-      return false;
-    }
-    freed.forEach(it -> freedAtNanos.put(it, cluster.platform().nanos()));
-    return true;
+    PoolId id = new PoolId(node, pool.name());
+    return pressure.shortfall(id, pool) > trash.freedBytes(id, REPORT_DELAY_MAX);
   }
 }

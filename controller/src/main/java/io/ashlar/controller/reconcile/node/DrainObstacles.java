@@ -9,6 +9,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.replica.DrainPolicy;
 import io.ashlar.controller.reconcile.replica.ReplicaAddition;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
@@ -52,6 +53,12 @@ final class DrainObstacles {
                                 .filter(confirmed)
                                 .count()
                             < needed(record, node))
+            // The trash is moved where it can be, and otherwise shares the node's fate.
+            .filter(
+                record ->
+                    !TrashEntry.yields(record)
+                        || !cluster.isSure(record)
+                        || immovable(node, drains, record).isEmpty())
             .toList();
     return unreadable(node)
         .or(() -> atRisk.stream().flatMap(it -> immovable(node, drains, it).stream()).findFirst())
@@ -79,7 +86,8 @@ final class DrainObstacles {
     } else if (DrainPolicy.remaining(cluster.nodes(), drains, record).count()
         < needed(record, node)) {
       Placement.Plan plan = ReplicaAddition.plan(cluster, drains, record, Set.of());
-      if (!plan.chosen().isEmpty()) {
+      if (!plan.chosen().isEmpty()
+          || (!record.trashed() && cluster.space().trash().wouldFit(plan, 1) > 0)) {
         return Optional.empty();
       }
       why =

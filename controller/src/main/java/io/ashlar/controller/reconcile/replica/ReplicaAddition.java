@@ -10,6 +10,7 @@ import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.SourceLink;
+import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
@@ -87,7 +88,24 @@ public final class ReplicaAddition {
         cluster.space().admitReplica(record, request, claim)
             || (!cordoned.isEmpty()
                 && cluster.space().admitReplica(record, request, cordoned, claim));
+    if (!admitted) {
+      requestSpace(cluster, record, avoided(record.id()));
+    }
     return admitted ? Step.AGAIN : Step.DONE;
+  }
+
+  /** A live volume's redundancy comes before the trash. */
+  static void requestSpace(Cluster cluster, VolumeRecord record, Set<NodeId> avoided) {
+    if (!record.trashed()
+        && !cluster.volumes().cached().withTerm(TrashEntry.TERM).isEmpty()
+        && cluster.health().of(record).available() > 0) {
+      var _ =
+          cluster
+              .space()
+              .trash()
+              .request(
+                  plan(cluster, record, avoided), 1, "a replica of volume " + record.spec().name());
+    }
   }
 
   /** A member shares a node with another only if it fits nowhere else. */

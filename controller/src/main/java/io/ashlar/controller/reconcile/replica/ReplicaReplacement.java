@@ -219,6 +219,7 @@ public final class ReplicaReplacement {
         record.membership().members().stream()
             .anyMatch(it -> it.leaving() && mayStay(it) && canReplace(record, it, lost));
     if (!hasSuccessor && ReplicaAddition.plan(cluster, record, Set.of()).chosen().isEmpty()) {
+      ReplicaAddition.requestSpace(cluster, record, Set.of());
       return Step.DONE;
     }
     if (hasBeenInSync(lost)) {

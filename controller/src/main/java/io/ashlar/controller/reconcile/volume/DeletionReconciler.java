@@ -1,12 +1,14 @@
 package io.ashlar.controller.reconcile.volume;
 
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
@@ -27,8 +29,10 @@ public final class DeletionReconciler {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final Cluster cluster;
+  private final Events events;
 
-  public DeletionReconciler(Cluster cluster) {
+  public DeletionReconciler(Cluster cluster, Events events) {
+    this.events = events;
     this.cluster = cluster;
   }
 
@@ -55,8 +59,28 @@ public final class DeletionReconciler {
     record.source().ifPresent(this::releaseSource);
     if (cluster.volumes().delete(volume)) {
       log.info("volume deleted volume={} name={}", record.id(), record.spec().name());
+      announce(record);
     }
     return Step.AGAIN;
+  }
+
+  /**
+   * A failed creation, which has a reason, and a drill's scratch volume held no data of their own.
+   */
+  private void announce(VolumeRecord record) {
+    if (!record.operations().deleting().orElseThrow().reason().isEmpty()
+        || RestoreChanges.isScratch(record)) {
+      return;
+    }
+    String name = record.spec().name();
+    events.formerVolume(
+        record.id(),
+        name,
+        Events.normal(
+            "VolumeDestroyed",
+            "Volume %s%s was destroyed with its data.",
+            name,
+            record.spec().claim().map(it -> " of claim " + it.qualifiedName()).orElse("")));
   }
 
   /**

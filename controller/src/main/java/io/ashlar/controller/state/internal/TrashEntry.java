@@ -43,6 +43,19 @@ public record TrashEntry(
         .orElse(volume.spec().name());
   }
 
+  /** Whether the volume is in the trash, and Ashlar may purge it by itself. */
+  public static boolean isUnheld(VolumeRecord volume) {
+    return volume.trashed() && !volume.trash().orElseThrow().held();
+  }
+
+  /**
+   * Whether the volume gives way to live ones. Snapshots outlive their volume and keep its
+   * replicas, so purging one that has any would free nothing.
+   */
+  public static boolean yields(VolumeRecord volume) {
+    return isUnheld(volume) && volume.snapshots().all().isEmpty();
+  }
+
   /** Deleted as it would have been without the trash: snapshots keep its replicas. */
   public static VolumeRecord purged(VolumeRecord volume) {
     return volume.trashed()

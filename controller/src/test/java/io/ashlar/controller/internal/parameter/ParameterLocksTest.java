@@ -52,7 +52,7 @@ final class ParameterLocksTest {
           """
           locked=encryption;encryption=true        | encryption=off               | is locked at 'true'
           locked=replicas, iops-limit;iops-limit=50 | iops-limit=0                | locked at '50'
-          locked=replicas                          | storageos.com/replicas=0     | locked at '1'
+          locked=replicas                          | storageos.com/replicas=0     | locked at 'auto'
           locked=compression                       | storageos.com/nocompress=no  | locked at 'none'
           locked=failureMode                       | failure-tolerance=1          | locked at 'soft'
           locked=all                               | restore-from=s3              | restore-from

@@ -134,7 +134,9 @@ public final class SpaceBench implements AutoCloseable {
             rng,
             new SpaceAdmission(volumes, nodes, placement, sizes, () -> now),
             Platform.SYSTEM);
-    reconciler = new VolumeReconciler(cluster, () -> now, Duration.ofDays(1), GRACE);
+    reconciler =
+        new VolumeReconciler(
+            cluster, new Events(Optional.empty()), () -> now, Duration.ofDays(1), GRACE);
     watchdog = new CopyWatchdog(cluster, events(), () -> now);
   }
 

@@ -25,6 +25,7 @@ final class ChecklistTest {
         proven,
         trash,
         replicas,
+        false,
         zones);
   }
 

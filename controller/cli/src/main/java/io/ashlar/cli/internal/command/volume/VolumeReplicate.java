@@ -15,6 +15,7 @@ import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.command.VolumeParameters;
 import io.ashlar.cli.internal.view.Terminal;
 import io.ashlar.cli.internal.view.VolumeView;
+import io.ashlar.model.VolumeParameter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Raises the replicas of many volumes, as after adding a node. Lowers none.",
-      "Example: ashlar volume replicate --all --wait"
+      "Example: ashlar volume replicate --all --wait",
+      "Example: ashlar volume replicate --all --replicas auto"
     })
 final class VolumeReplicate extends Verb {
   private static final int REPLICAS_MAX = 5;
@@ -50,8 +52,10 @@ final class VolumeReplicate extends Verb {
   @Option(
       names = "--replicas",
       paramLabel = "COUNT",
-      description = "Copies besides the first. Default: ${DEFAULT-VALUE}.")
-  private int replicas = 1;
+      description =
+          "Copies besides the first. auto gives each volume with two copies a third, where a new"
+              + " volume would get one. Default: ${DEFAULT-VALUE}.")
+  private String wanted = "1";
 
   @Option(names = "--wait", description = "Show progress until all replicas are in sync.")
   private boolean wait;
@@ -76,21 +80,19 @@ final class VolumeReplicate extends Verb {
     require(
         names.isEmpty() ? all || !namespace.isEmpty() : !all,
         "give either VOLUME, or --all or --namespace");
+    boolean auto = wanted.equals(VolumeParameter.AUTO);
     require(
-        replicas >= 1 && replicas <= REPLICAS_MAX,
-        "--replicas %s: want 1 to %s",
-        replicas,
+        auto || wanted.matches("[1-" + REPLICAS_MAX + "]"),
+        "--replicas %s: want 1 to %s, or auto",
+        wanted,
         REPLICAS_MAX);
     select(api);
     int selected = volumes.size();
-    if (volumes.values().stream().anyMatch(it -> it.replicas() < replicas)) {
-      requireNodes(api);
-      confirmPauses();
-    }
-    // One at a time: with failure mode soft, writes would wait for two replicas that are both new.
-    for (int count = 1; count <= replicas; count++) {
-      int next = count;
-      forEach(api, it -> it.replicas() < next ? raise(api, it, next) : it);
+    if (auto) {
+      // A single replica is a choice, as for an application that replicates itself.
+      forEach(api, it -> it.replicas() == 1 ? set(api, it, wanted) : it);
+    } else {
+      raiseTo(api, Integer.parseInt(wanted));
     }
     if (wait) {
       forEach(api, it -> awaitSync(api, it));
@@ -100,6 +102,18 @@ final class VolumeReplicate extends Verb {
       throw new Failure(
           failures.getFirst().exitCode(),
           "%d of %d volumes do not have their replicas yet".formatted(failures.size(), selected));
+    }
+  }
+
+  private void raiseTo(Api api, int replicas) throws Failure, InterruptedException {
+    if (volumes.values().stream().anyMatch(it -> it.replicas() < replicas)) {
+      requireNodes(api, replicas);
+      confirmPauses(replicas);
+    }
+    // One at a time: with failure mode soft, writes would wait for two replicas that are both new.
+    for (int count = 1; count <= replicas; count++) {
+      int next = count;
+      forEach(api, it -> it.replicas() < next ? raise(api, it, next) : it);
     }
   }
 
@@ -115,7 +129,7 @@ final class VolumeReplicate extends Verb {
     }
   }
 
-  private void requireNodes(Api api) throws Failure, InterruptedException {
+  private void requireNodes(Api api, int replicas) throws Failure, InterruptedException {
     long nodes =
         api.call(Operations.listNodes()).items().stream()
             .filter(
@@ -133,7 +147,7 @@ final class VolumeReplicate extends Verb {
     }
   }
 
-  private void confirmPauses() throws Failure {
+  private void confirmPauses(int replicas) throws Failure {
     String pausing =
         volumes.values().stream()
             .filter(it -> it.replicas() < replicas && it.node().isPresent() && needsAllReplicas(it))
@@ -159,11 +173,16 @@ final class VolumeReplicate extends Verb {
     if (count > 1) {
       var _ = awaitSync(api, volume);
     }
+    return set(api, volume, Integer.toString(count));
+  }
+
+  private static Volume set(Api api, Volume volume, String replicas)
+      throws Failure, InterruptedException {
     return api.call(
         Operations.changeVolume(
             volume.id(),
             VolumeChange.builder()
-                .parameters(VolumeParameters.qualified(Map.of("replicas", Integer.toString(count))))
+                .parameters(VolumeParameters.qualified(Map.of("replicas", replicas)))
                 .build()));
   }
 

@@ -1,0 +1,57 @@
+package io.ashlar.controller.reconcile.internal;
+
+import io.ashlar.controller.internal.space.ByteText;
+import io.ashlar.controller.internal.space.PoolId;
+import io.ashlar.controller.internal.space.SpaceView;
+import io.ashlar.controller.internal.space.TrashSpace;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.TrashEntry;
+import io.ashlar.controller.store.Records.Versioned;
+
+/**
+ * Purges the oldest volumes in the trash of a pool that has refused a replica or the data of a live
+ * volume. One thread of every controller, since each creates volumes.
+ */
+public final class TrashReclaimer {
+  private final Cluster cluster;
+  private final Events events;
+  private final TrashSpace trash;
+
+  public TrashReclaimer(Cluster cluster, Events events) {
+    this.cluster = cluster;
+    this.events = events;
+    this.trash = cluster.space().trash();
+  }
+
+  public void step() {
+    trash.takeRequests().forEach(this::serve);
+  }
+
+  private void serve(TrashSpace.Request request) {
+    PoolId pool = request.pool();
+    for (Versioned<VolumeRecord> volume : trash.yielding()) {
+      if (trash.freedBytes(pool, SpaceView.SETTLE) >= request.bytes()) {
+        return;
+      }
+      long bytes = trash.bytesOf(volume.value(), pool);
+      if (bytes == 0 || !cluster.isSure(volume.value())) {
+        continue;
+      }
+      if (!trash.purge(volume)) {
+        return; // it may still be the oldest, so no younger one takes its turn
+      }
+      events.node(
+          pool.node(),
+          Events.warning(
+              "TrashPurged",
+              "Volume %s was purged from the trash early to free %s, because the pool of node %s"
+                  + " had no space for %s.",
+              TrashEntry.displayName(volume.value()),
+              ByteText.of(bytes),
+              pool,
+              request.purpose()));
+    }
+  }
+}
