@@ -57,6 +57,7 @@ final class ClusterConnections implements AutoCloseable {
                 .and(telemetry.claims)
                 .and(telemetry.disks)
                 .and(telemetry.flushes)
+                .and(telemetry.fillingPools)
                 .and(memory)
                 .and(telemetry.progress)
                 .and(network)

@@ -40,9 +40,8 @@ final class ComputeOnlyNodes {
     return new DiskSettings(
         List.of(),
         Optional.of(NO_DEVICE),
-        configured.fileBytes(),
+        configured.files(),
         configured.store(),
-        /* growFiles= */ false,
         /* adoptNewDevices= */ false,
         configured.balanceRate(),
         configured.classRules(),

@@ -95,11 +95,13 @@ final class EngineSampler {
     String name = pool.diskClass();
     disks.sample(name, pool.disks());
     Space space = pool.disks().pool().space();
+    // A file grows ahead of its writers, so placement and capacity count what it can gain.
+    long growable = pool.disks().growableBytes();
     Pool report =
         Pool.newBuilder()
             .setName(name)
-            .setTotalBytes(space.totalBytes())
-            .setFreeBytes(space.freeBytes())
+            .setTotalBytes(space.totalBytes() + growable)
+            .setFreeBytes(space.freeBytes() + growable)
             .setFailed(pool.disks().pool().failed())
             .build();
     reports.put(name, Optional.of(report).filter(_ -> !pool.disks().isComputeOnly()));

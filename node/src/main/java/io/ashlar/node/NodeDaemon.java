@@ -75,7 +75,7 @@ final class NodeDaemon implements AutoCloseable {
     PendingDisks.Opened opened = pendingDisks.await(cluster.controller, cluster.diskClusterId());
     beforeServing.run();
     this.engine = new Engine(node, cluster, opened, telemetry.problems);
-    this.devices = new VolumeDevices(node, cluster.controller, engine, telemetry.metrics);
+    this.devices = new VolumeDevices(node, cluster.controller, engine, telemetry);
     cluster.network.start(
         engine::listen, cluster.controller::advertise, new ConnectedVolumes(engine.coordinators));
     LOG.info("event=codecs_loaded {}", codecs.result());

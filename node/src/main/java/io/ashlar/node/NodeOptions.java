@@ -12,9 +12,11 @@ import io.ashlar.model.ByteSizes;
 import io.ashlar.model.NodeId;
 import io.ashlar.node.disk.internal.DiskClassRule;
 import io.ashlar.node.frontend.FrontEndKind;
+import io.ashlar.node.internal.health.HostSpace;
 import io.ashlar.node.kubelet.RegistrationOptions;
 import io.ashlar.node.loop.Scheduling;
 import io.ashlar.node.pool.DiskSettings;
+import io.ashlar.node.pool.PoolFileSettings;
 import io.ashlar.protocol.Timing;
 import io.ashlar.store.ScrubPlan;
 import io.ashlar.store.StoreOptions;
@@ -96,10 +98,11 @@ final class NodeOptions {
 
   @Option(
       names = "--disk-size",
+      paramLabel = "SIZE|auto",
       description =
-          "Size of each disk file; smaller files grow to it. Default: new files get 10G, and"
-              + " existing files keep their size.")
-  private String diskSize;
+          "Size of each disk file; smaller files grow to it. With auto, files grow as they fill."
+              + " Default: auto for new files, and existing files stay as they are.")
+  private String diskSize = "";
 
   @Option(
       names = "--map-cache",
@@ -412,9 +415,8 @@ final class NodeOptions {
     return new DiskSettings(
         disks.isEmpty() ? List.of(stateDir.resolve("disk")) : disks,
         filter(),
-        ByteSizes.parse(diskSize == null ? "10G" : diskSize),
+        PoolFileSettings.parse(diskSize, HostSpace.allowsPoolInMemory()),
         store(),
-        diskSize != null,
         adoptNewDevices,
         ByteSizes.parse(balanceRate),
         diskClasses.stream().map(DiskClassRule::parse).toList(),

@@ -5,6 +5,7 @@ import io.ashlar.node.agent.NodeStatus;
 import io.ashlar.node.agent.VolumeClaims;
 import io.ashlar.node.agent.VolumeProblems;
 import io.ashlar.node.attach.Attachments;
+import io.ashlar.node.attach.FillingPools;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.internal.adoption.DiskReporter;
 import io.ashlar.node.internal.health.HostSpace;
@@ -24,6 +25,7 @@ final class Telemetry {
   final VolumeClaims claims;
   final DiskReporter disks;
   final FlushReporter flushes;
+  final FillingPools fillingPools = new FillingPools();
   private final NodeResources node;
 
   Telemetry(NodeResources node) {
@@ -59,9 +61,10 @@ final class Telemetry {
     metrics.heap(engine.pools.memory::heapBytes, engine.pools.memory::neededHeapBytes);
   }
 
-  /** Reports the attached volumes whose requests do not complete, from now on. */
+  /** Reports the attached volumes whose requests do not complete or wait for space, from now on. */
   void watch(Attachments attachments) {
     attachments.findStalls(problems::stalled);
+    attachments.waitingForSpace().forEach(problems::waitsForSpace);
     node.storeLoop.after(TimeUnit.SECONDS.toNanos(1), () -> watch(attachments));
   }
 

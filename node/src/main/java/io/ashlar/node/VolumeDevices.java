@@ -9,7 +9,6 @@ import io.ashlar.node.attach.NodeExports;
 import io.ashlar.node.frontend.FrontEnd;
 import io.ashlar.node.frontend.fuse.holder.HolderClient;
 import io.ashlar.node.frontend.nbd.NbdServer;
-import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.qos.FairScheduler;
@@ -36,7 +35,7 @@ final class VolumeDevices implements AutoCloseable {
   private final HolderClient holder;
   private final FrontEnd frontEnd;
 
-  VolumeDevices(NodeResources node, ControllerClient controller, Engine engine, NodeMetrics metrics)
+  VolumeDevices(NodeResources node, ControllerClient controller, Engine engine, Telemetry telemetry)
       throws IOException, InterruptedException {
     NodeConfig config = node.config;
     this.node = node;
@@ -56,7 +55,8 @@ final class VolumeDevices implements AutoCloseable {
             new AttachmentNotes(node.stateDir.path().resolve("attachments")),
             new AttachmentKeys(
                 holder, controller::recordKey, keySources, Optional.of(controller::dataKey)),
-            metrics,
+            telemetry.metrics,
+            telemetry.fillingPools,
             node.clock);
   }
 

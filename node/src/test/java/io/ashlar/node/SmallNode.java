@@ -10,10 +10,10 @@ import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.node.pool.NodeDisks;
+import io.ashlar.node.pool.TestDiskSettings;
 import io.ashlar.protocol.Timing;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
-import io.ashlar.store.StoreOptions;
 import io.ashlar.sys.BootClock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,8 +45,7 @@ public final class SmallNode implements AutoCloseable {
   public SmallNode(Path folder, BiFunction<NettyTransport, DataLoop, RecordStore> records)
       throws IOException, InterruptedException {
     DiskSettings settings =
-        new DiskSettings(
-            List.of(folder.resolve("disk")), Optional.empty(), 1L << 30, StoreOptions.DEFAULT);
+        TestDiskSettings.of(List.of(folder.resolve("disk")), Optional.empty(), 1L << 30);
     DiskOpening.Owner owner = new DiskOpening.Owner("1", ID, "default");
     Random random = new Random(5);
     disks =

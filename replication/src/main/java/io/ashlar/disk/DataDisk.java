@@ -156,12 +156,14 @@ public final class DataDisk implements AutoCloseable {
   }
 
   /**
-   * Grows the store that {@link #open} returned whenever the file or device is enlarged.
-   *
-   * @param fileBytesMin a smaller file is extended to this size; 0 for never
+   * Grows the store that {@link #open} returned whenever the file or device is enlarged, or the
+   * policy extends the file. Blocking.
    */
-  public void growOnline(LogStore store, long fileBytesMin, Timers timers) {
-    new GrowthMonitor(path, disk, store, segmentBytes, fileBytesMin, node, timers).schedule();
+  public GrowthMonitor growOnline(LogStore store, FileSizePolicy policy, Timers timers) {
+    GrowthMonitor monitor =
+        new GrowthMonitor(path, disk, store, segmentBytes, policy, node, timers);
+    monitor.start();
+    return monitor;
   }
 
   /** The store does not need the signature, and judges a failing disk by its own I/O. */

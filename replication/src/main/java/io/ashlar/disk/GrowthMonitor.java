@@ -2,6 +2,7 @@ package io.ashlar.disk;
 
 import io.ashlar.env.Timers;
 import io.ashlar.store.LogStore;
+import io.ashlar.store.StoreEngine.Space;
 import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.sys.FileDescriptorIo;
 import io.ashlar.sys.SyscallException;
@@ -15,13 +16,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the size of a pool file or device and grows its store to match. Invariant: the added part
- * of a file is allocated before the store uses it, so that a full host file system cannot fail a
- * write. Alternates between the loop and an I/O thread of the disk, never on both at once.
+ * Polls the size of a pool file or device, extends a file as its {@link FileSizePolicy} allows, and
+ * grows the store to match. Invariant: the added part of a file is allocated before the store uses
+ * it, so that a full host file system cannot fail a write. Alternates between the loop and an I/O
+ * thread of the disk, never on both at once.
  */
-final class GrowthMonitor {
+public final class GrowthMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(GrowthMonitor.class);
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** A file that grows on demand checks its free space this often, to stay ahead of writers. */
+  private static final long DEMAND_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** Such a file grows when less than this share is free, which keeps garbage collection cheap. */
+  private static final int FREE_PERCENT_MIN = 30;
+
+  /** The same in bytes, and the smallest step. */
+  private static final long FREE_BYTES_MIN = 1L << 30;
+
+  /** The store uses a step only after it has wiped all its segments. */
+  private static final long STEP_BYTES_MAX = 16L << 30;
 
   private static final long DISK_BYTES_MAX = 64L << 40;
 
@@ -36,7 +50,7 @@ final class GrowthMonitor {
   private final FileDisk disk;
   private final LogStore store;
   private final int segmentBytes;
-  private final long fileBytesMin;
+  private final FileSizePolicy policy;
   private final Timers timers;
 
   /** A size whose allocation failed. Retrying it could fill the host file system at every poll. */
@@ -44,12 +58,15 @@ final class GrowthMonitor {
 
   private String lastProblem = "";
 
+  /** The size that the file could reach at the last poll. */
+  private volatile long limitBytes;
+
   GrowthMonitor(
       Path path,
       FileDisk disk,
       LogStore store,
       int segmentBytes,
-      long fileBytesMin,
+      FileSizePolicy policy,
       NodeBudget node,
       Timers timers) {
     this.node = node;
@@ -57,21 +74,58 @@ final class GrowthMonitor {
     this.disk = disk;
     this.store = store;
     this.segmentBytes = segmentBytes;
-    this.fileBytesMin = fileBytesMin;
+    this.policy = policy;
     this.timers = timers;
   }
 
-  /** Polls until the store fails or is closed. */
-  void schedule() {
-    timers.after(POLL_NANOS, this::poll);
+  /** Polls until the store fails or is closed. Blocks; call before the loop has the store. */
+  void start() {
+    try {
+      limitBytes = policy.limitBytes(store.formattedBytes());
+    } catch (IOException failed) {
+      noteProblem(failed);
+    }
+    schedule();
+  }
+
+  /** The capacity that the file can still gain on demand. Loop thread only. */
+  public long growableBytes() {
+    return store.failed() ? 0 : store.capacityGainAt(limitBytes);
+  }
+
+  private void schedule() {
+    await(POLL_NANOS);
+  }
+
+  private void await(long leftNanos) {
+    long nanos = policy.growsOnDemand() ? DEMAND_POLL_NANOS : leftNanos;
+    timers.after(
+        nanos,
+        () -> {
+          if (leftNanos <= nanos || isFilling()) {
+            poll();
+          } else {
+            await(leftNanos - nanos);
+          }
+        });
+  }
+
+  private boolean isFilling() {
+    if (growableBytes() == 0) {
+      return false;
+    }
+    Space space = store.space();
+    return space.freeBytes()
+        < Math.max(FREE_BYTES_MIN, space.totalBytes() / 100 * FREE_PERCENT_MIN);
   }
 
   private void poll() {
     long formatted = store.formattedBytes();
     long most = node.mayDowngrade() ? RELEASED_BYTES_MAX : DISK_BYTES_MAX;
+    long step = isFilling() ? Math.clamp(formatted / 4, FREE_BYTES_MIN, STEP_BYTES_MAX) : 0;
     if (!store.failed()) {
       disk.refreshSize(
-          (fd, device) -> usableBytes(fd, device, formatted, most),
+          (fd, device) -> usableBytes(fd, device, formatted, step, most),
           () -> store.grow(() -> grown(formatted)));
     }
   }
@@ -88,13 +142,13 @@ final class GrowthMonitor {
     schedule();
   }
 
-  private long usableBytes(int fd, boolean device, long formatted, long most) {
+  private long usableBytes(int fd, boolean device, long formatted, long step, long most) {
     try {
       long size =
           device
               ? FileDescriptorIo.deviceSize(fd, path.toString())
               : FileDescriptorIo.fileSize(fd, path.toString());
-      long target = Math.min(most, device ? size : Math.max(size, fileBytesMin));
+      long target = Math.min(most, device ? size : wantedBytes(size, formatted, step, most));
       // Extending a truncated file would hide the truncation from the next start.
       if (size < formatted || target - formatted < segmentBytes || target == failedBytes) {
         return formatted;
@@ -108,12 +162,24 @@ final class GrowthMonitor {
       }
       return target;
     } catch (IOException failed) {
-      String problem = String.valueOf(failed.getMessage());
-      if (!problem.equals(lastProblem)) {
-        lastProblem = problem;
-        LOG.warn("event=disk_not_grown path={} reason=\"{}\"", path, problem);
-      }
+      limitBytes = 0;
+      noteProblem(failed);
       return formatted;
+    }
+  }
+
+  private long wantedBytes(long size, long formatted, long step, long most) throws IOException {
+    boolean mayGrow = failedBytes == 0 && size >= formatted;
+    limitBytes = mayGrow ? Math.min(most, policy.limitBytes(size)) : 0;
+    long onDemand = Math.min(formatted + step, limitBytes);
+    return Math.max(size, Math.max(policy.minBytes(), onDemand));
+  }
+
+  private void noteProblem(IOException failed) {
+    String problem = String.valueOf(failed.getMessage());
+    if (!problem.equals(lastProblem)) {
+      lastProblem = problem;
+      LOG.warn("event=disk_not_grown path={} reason=\"{}\"", path, problem);
     }
   }
 

@@ -217,6 +217,14 @@ public final class LogStore implements StoreEngine {
     engine.growth.start(done);
   }
 
+  /** The capacity that the store would gain if its disk had this size. */
+  public long capacityGainAt(long diskBytes) {
+    if (diskBytes <= formattedBytes()) {
+      return 0;
+    }
+    return budget.gainBlocks(engine.growth.fitting(diskBytes)) << Format.PAGE_SHIFT;
+  }
+
   Segments segments() {
     return engine.segments;
   }

@@ -61,6 +61,7 @@ public final class NodeDirectory implements NodeLiveness {
   private final Optional<Machines> machines;
   private final ReportedFaults faults = new ReportedFaults();
   private final ReportedDependencies dependencies = new ReportedDependencies(this::isReachable);
+  final PoolNotices poolNotices = new PoolNotices();
   private final Observations observations;
   private final ClusterTime time;
   private final Connectivity connectivity;
@@ -621,6 +622,7 @@ public final class NodeDirectory implements NodeLiveness {
         machine(node.id()).map(Machine::labels).orElse(Map.of()),
         connectivity.isCutOff(node.id()),
         dependencies.stalledPools(node.id()),
+        poolNotices.inMemory(node.id()),
         dependencies.memoryShortage(node.id()).isPresent());
   }
 

@@ -19,6 +19,7 @@ import java.util.Set;
  * @param labels from the orchestrator
  * @param cutOff it sends heartbeats, but its link to the storage network is down or unreliable
  * @param stalledPools the disk classes in which a disk hangs
+ * @param poolsInMemory the disk classes with a pool file on a tmpfs
  * @param lacksMemory its memory budget is exceeded
  */
 public record NodeStatus(
@@ -27,10 +28,11 @@ public record NodeStatus(
     Map<String, String> labels,
     boolean cutOff,
     Set<String> stalledPools,
+    Set<String> poolsInMemory,
     boolean lacksMemory) {
   public NodeStatus(
       NodeRecord record, boolean reachable, Map<String, String> labels, boolean cutOff) {
-    this(record, reachable, labels, cutOff, Set.of(), false);
+    this(record, reachable, labels, cutOff, Set.of(), Set.of(), false);
   }
 
   public NodeStatus(NodeRecord record, boolean reachable, Map<String, String> labels) {
@@ -42,7 +44,8 @@ public record NodeStatus(
   }
 
   public NodeStatus withRecord(NodeRecord other) {
-    return new NodeStatus(other, reachable, labels, cutOff, stalledPools, lacksMemory);
+    return new NodeStatus(
+        other, reachable, labels, cutOff, stalledPools, poolsInMemory, lacksMemory);
   }
 
   public NodeId id() {

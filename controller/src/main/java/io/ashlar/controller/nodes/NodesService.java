@@ -202,6 +202,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     if (known) {
       nodes.faults().report(caller, request.getProblemsList());
       nodes.observations().quarantines().report(caller, request.getQuarantinesList());
+      nodes.poolNotices.report(caller, request);
       reportNetwork(caller, request);
       reportFlushes(caller, request);
       if (!request.hasInventoryVersion() || request.getInventoryVersion() != 0) {
@@ -229,6 +230,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
         HeartbeatReply.newBuilder()
             .setRegister(!known || !isAdmitted(caller, request.getInstance()))
             .setStoreUnavailable(!storeResponds.getAsBoolean())
+            .addAllFillingPools(nodes.poolNotices.filling(nodes::isReachable))
             .addAllControllers(controllers.get());
     features.ifPresent(
         gate ->

@@ -64,6 +64,7 @@ public final class Placement {
             new PlacementFilter("one-copy-per-node", Placement::holdsCopy),
             new PlacementFilter("not-excluded", Placement::excluded),
             new PlacementFilter("storage", Placement::noPool),
+            new PlacementFilter("durable", Placement::inMemory),
             new PlacementFilter("opened", (_, it) -> reject(it.isOpeningPool(), OPENING)),
             new PlacementFilter("over-provisioning", this::overProvisioned));
   }
@@ -148,6 +149,12 @@ public final class Placement {
         candidate.pool().isEmpty(),
         "has no working pool%s",
         DiskClass.qualifier(request.rules().diskClass()));
+  }
+
+  private static Optional<String> inMemory(PlacementRequest request, Candidate candidate) {
+    return reject(
+        candidate.node().poolsInMemory().contains(request.rules().diskClass()),
+        "its pool file is on a tmpfs");
   }
 
   private Optional<String> noSpaceForCopy(PoolState pool, long bytes) {

@@ -33,8 +33,7 @@ public final class EngineEvents implements BiConsumer<VolumeId, String> {
     switch (name) {
       case "block_lost", "data_lost" ->
           problems.dataLost(volume, "blocks have no intact replica: " + fields);
-      case "out_of_space" ->
-          problems.outOfSpace(volume, "writes are refused because a pool is full: " + fields);
+      case "out_of_space" -> problems.outOfSpace(volume, "a pool is full: " + fields);
       case "tail_not_compared" -> problems.tailUnverified(volume, fields);
       case "all_lost_power" -> {
         if (fields.contains(" of=1 ")) { // of several, the one with the longest log is chosen

@@ -24,6 +24,7 @@ public final class VolumeProblems {
 
   private static final Duration RETENTION = Duration.ofSeconds(75);
 
+  private static final Duration SAMPLED_RETENTION = Duration.ofSeconds(3);
   private static final Duration UNRECORDED_LOSS_RETENTION = Duration.ofMinutes(15);
 
   private record Report(VolumeProblem problem, long expiresAt) {}
@@ -48,6 +49,20 @@ public final class VolumeProblems {
     outOfSpace.put(volume, report(problem(volume, Kind.OUT_OF_SPACE, detail), RETENTION));
   }
 
+  /**
+   * To be repeated every second while it lasts. Keeps the engine's detail, which names the node.
+   */
+  public void waitsForSpace(VolumeId volume) {
+    outOfSpace.compute(
+        volume,
+        (_, known) ->
+            report(
+                known == null
+                    ? problem(volume, Kind.OUT_OF_SPACE, "a pool is full")
+                    : known.problem,
+                SAMPLED_RETENTION));
+  }
+
   void dataLost(VolumeId volume, String detail) {
     dataLost.put(volume, report(problem(volume, Kind.DATA_LOST, detail), lossRetention));
   }
@@ -58,7 +73,7 @@ public final class VolumeProblems {
 
   /** To be repeated every second while it lasts. */
   public void stalled(VolumeId volume, String detail) {
-    stalled.put(volume, report(problem(volume, Kind.STALLED, detail), Duration.ofSeconds(3)));
+    stalled.put(volume, report(problem(volume, Kind.STALLED, detail), SAMPLED_RETENTION));
   }
 
   private Report report(VolumeProblem problem, Duration retention) {

@@ -19,6 +19,7 @@ import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.qos.FairDevice;
 import io.ashlar.node.qos.FairScheduler;
 import io.ashlar.node.qos.ThrottledDevice;
+import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.internal.LinkTiming;
 import io.ashlar.runtime.CrossLoopDevice;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -51,6 +52,9 @@ final class Attachment {
   private static final long FLUSH_TIMEOUT_SECONDS = 10;
   private static final long RETRY_MILLIS = 200;
 
+  /** Longer than a request takes on a slow disk that makes progress. */
+  private static final long STOPPED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   /** What all attachments of a node share. */
   record Context(
       NodeId node,
@@ -60,6 +64,7 @@ final class Attachment {
       ControllerClient controller,
       NodeMetrics metrics,
       Clock clock,
+      FillingPools fillingPools,
       ExecutorService workers) {
     VolumeView view(VolumeId volume) {
       return LocalView.of(controller.volume(volume.value()), node);
@@ -105,6 +110,7 @@ final class Attachment {
   final VolumeId volume;
   final long generation;
   final AttachedDevice device;
+  final SpaceWait spaceWait;
 
   /** The device for the NBD server, which runs on the store loop. */
   final BlockDevice exported;
@@ -130,8 +136,11 @@ final class Attachment {
   private volatile boolean leaving;
   private volatile boolean stalled;
 
-  /** From the volume's record; 0 for the default. Guarded by the volume's lock. */
-  int readAheadBytes;
+  /** From the volume's record; 0 for the default. */
+  volatile int readAheadBytes;
+
+  /** At the last sample. */
+  private volatile Writeback writeback = Writeback.FLOWING;
 
   /** The last growth of the device that a controller waits for. Loop thread only. */
   DeviceSettings.Growth growth = DeviceSettings.Growth.NONE;
@@ -156,9 +165,8 @@ final class Attachment {
     this.coordinators = home.coordinators();
     this.generation = view.getMembership().getGeneration();
     this.sectorBytes = view.getSectorBytes() == 0 ? Blocks.BLOCK_BYTES : view.getSectorBytes();
-    this.device =
-        new AttachedDevice(
-            view.getReadOnly(), sectorBytes, Optional.of(new SpaceWait(context.clock, loop)));
+    this.spaceWait = new SpaceWait(context.clock, loop);
+    this.device = new AttachedDevice(view.getReadOnly(), sectorBytes, Optional.of(spaceWait));
     this.fair = new FairDevice(device, loop);
     this.exported =
         loop.equals(context.storeLoop) ? fair : new CrossLoopDevice(fair, loop, context.storeLoop);
@@ -333,6 +341,7 @@ final class Attachment {
         () -> {
           Activity activity = activity();
           stalled = device.sampleStall(context.clock.nanos());
+          writeback = writebackNow();
           if (stalled) {
             String cause =
                 coordinators
@@ -344,6 +353,44 @@ final class Attachment {
           }
           then.accept(activity);
         });
+  }
+
+  /** Does not block. */
+  Writeback writeback() {
+    return writeback;
+  }
+
+  private Writeback writebackNow() {
+    Optional<CoordinatorMachine> machine =
+        coordinators.find(volume).map(VolumeCoordinator::machine);
+    if (spaceWait.isWaiting()
+        || device.oldestRequestNanos() >= STOPPED_NANOS
+        || (machine.isPresent() && !machine.get().waitingFor().isEmpty())) {
+      return Writeback.STOPPED;
+    }
+    Optional<io.ashlar.model.VolumeView> view = machine.flatMap(CoordinatorMachine::view);
+    if (view.isEmpty()) {
+      return Writeback.FLOWING;
+    }
+    if (context.fillingPools.holdReplicaOf(view.get().membership())) {
+      return Writeback.POOL_FILLING;
+    }
+    return view.get().limits().rates().isEmpty() ? Writeback.FLOWING : Writeback.RATE_LIMITED;
+  }
+
+  /** Blocks for a moment, in case a wait for space has just ended. */
+  void requireNoSpaceWait() {
+    long deadline = System.nanoTime() + SpaceWait.QUIET_NANOS * 3 / 2;
+    while (spaceWait.isWaiting()) {
+      if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+        throw Status.UNAVAILABLE
+            .withDescription(
+                "writes to volume %s are waiting for space in a full pool. Free space as 'ashlar status' advises, and retry"
+                    .formatted(volume))
+            .asRuntimeException();
+      }
+      pauseBeforeRetry();
+    }
   }
 
   /** Since the last sample. */

@@ -14,7 +14,6 @@ import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.FrontEnd;
 import io.ashlar.node.frontend.fuse.DeviceBusyException;
-import io.ashlar.node.frontend.fuse.FuseFrontend;
 import io.ashlar.node.frontend.fuse.FuseVolume;
 import io.ashlar.node.frontend.nbd.Exports;
 import io.ashlar.node.http.NodeMetrics;
@@ -57,6 +56,7 @@ public final class Attachments implements AutoCloseable {
   private final AttachmentNotes notes;
   private final AttachmentKeys keys;
   private final StallWatch stalls;
+  private final PageCacheTuner pageCache;
   private final DeviceSettings settings;
 
   private final ExecutorService work =
@@ -68,30 +68,6 @@ public final class Attachments implements AutoCloseable {
   /** Volumes whose device may have survived the previous daemon and is not taken over yet. */
   private final Set<VolumeId> resuming = ConcurrentHashMap.newKeySet();
 
-  /** With FUSE as the only front-end. */
-  public Attachments(
-      NodeId node,
-      DataLoop loop,
-      Coordinators coordinators,
-      ControllerClient controller,
-      FuseFrontend fuse,
-      AttachmentNotes notes,
-      AttachmentKeys keys,
-      NodeMetrics metrics,
-      io.ashlar.env.Clock clock) {
-    this(
-        node,
-        loop,
-        PerLoop.single(new VolumeLoop(loop, coordinators)),
-        new FairScheduler(clock, loop, true),
-        controller,
-        fuse,
-        notes,
-        keys,
-        metrics,
-        clock);
-  }
-
   public Attachments(
       NodeId node,
       DataLoop storeLoop,
@@ -102,14 +78,18 @@ public final class Attachments implements AutoCloseable {
       AttachmentNotes notes,
       AttachmentKeys keys,
       NodeMetrics metrics,
+      FillingPools fillingPools,
       io.ashlar.env.Clock clock) {
     this.context =
-        new Attachment.Context(node, storeLoop, loops, scheduler, controller, metrics, clock, work);
+        new Attachment.Context(
+            node, storeLoop, loops, scheduler, controller, metrics, clock, fillingPools, work);
     this.frontEnd = frontEnd;
     this.notes = notes;
     this.keys = keys;
-    this.stalls = new StallWatch(context, frontEnd, attached, resuming);
-    this.settings = new DeviceSettings(context, frontEnd, attached, this::lock, this::findDevice);
+    this.pageCache = new PageCacheTuner(attached, this::findDevice);
+    this.stalls = new StallWatch(context, frontEnd, attached, resuming, pageCache);
+    this.settings =
+        new DeviceSettings(context, frontEnd, pageCache, attached, this::lock, this::findDevice);
   }
 
   /**
@@ -280,7 +260,7 @@ public final class Attachments implements AutoCloseable {
       ExposedDevice device = frontEnd.attach(spec);
       resuming.remove(volume);
       current.readAheadBytes = view.getReadAheadBytes();
-      settings.tunePageCache(volume);
+      pageCache.tune(volume);
       return device;
     }
   }
@@ -317,9 +297,11 @@ public final class Attachments implements AutoCloseable {
   /**
    * Blocks until the volume has answered a flush.
    *
-   * @throws StatusRuntimeException UNAVAILABLE if it does not, or was not taken up again yet
+   * @throws StatusRuntimeException UNAVAILABLE if it does not, was not taken up again yet, or has
+   *     writes that wait for space
    */
   public void requireAnswer(VolumeId volume) {
+    requireNoSpaceWait(volume);
     Attachment current = attached.get(volume);
     BlockRequest.Status answer = current == null ? null : current.flush().orElse(null);
     if (answer != BlockRequest.Status.OK) {
@@ -331,6 +313,28 @@ public final class Attachments implements AutoCloseable {
     }
   }
 
+  private void requireNoSpaceWait(VolumeId volume) {
+    Attachment current = attached.get(volume);
+    if (current != null) {
+      current.requireNoSpaceWait();
+    }
+  }
+
+  /** See {@link VolumeAttacher#limitSpaceWait}. */
+  VolumeAttacher.Limit limitSpaceWait(VolumeId volume) {
+    Attachment current = attached.get(volume);
+    if (current == null) {
+      return () -> {};
+    }
+    current.spaceWait.limit(true);
+    return () -> current.spaceWait.limit(false);
+  }
+
+  /** Empty unless it is attached. */
+  Optional<Writeback> writeback(VolumeId volume) {
+    return Optional.ofNullable(attached.get(volume)).map(Attachment::writeback);
+  }
+
   /**
    * Takes the device down and closes the coordinator; blocks until the record is left. Nothing
    * attached is success.
@@ -339,6 +343,7 @@ public final class Attachments implements AutoCloseable {
    */
   public void detach(VolumeId volume) throws IOException {
     synchronized (lock(volume)) {
+      requireNoSpaceWait(volume); // closing the device would fail those writes
       frontEnd.detach(volume);
       resuming.remove(volume);
       Attachment current = attached.remove(volume);
@@ -402,6 +407,14 @@ public final class Attachments implements AutoCloseable {
     stalls.sample(listener);
   }
 
+  /** The volumes whose writes wait for space in a pool. Does not block. */
+  public List<VolumeId> waitingForSpace() {
+    return attached.values().stream()
+        .filter(it -> it.spaceWait.isWaiting())
+        .map(it -> it.volume)
+        .toList();
+  }
+
   /** By volume id. Blocks. */
   public Map<String, VolumeTiming> timings() {
     Map<String, CompletableFuture<VolumeTiming>> asked = new HashMap<>();
@@ -450,6 +463,7 @@ public final class Attachments implements AutoCloseable {
 
   @Override
   public void close() {
+    pageCache.prepareStop();
     work.shutdownNow();
     frontEnd.stop();
   }

@@ -4,7 +4,6 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.DeviceStalledException;
 import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.FrontEnd;
-import io.ashlar.node.mount.internal.PageCache;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.Map;
@@ -15,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the devices of attached volumes their size and their page cache settings.
+ * Gives the devices of attached volumes their size.
  *
  * @param attached a live view
  * @param locks each volume's lock, which is also held while its device is created or removed
@@ -23,6 +22,7 @@ import org.slf4j.LoggerFactory;
 record DeviceSettings(
     Attachment.Context context,
     FrontEnd frontEnd,
+    PageCacheTuner pageCache,
     Map<VolumeId, Attachment> attached,
     Function<VolumeId, Object> locks,
     Function<VolumeId, Optional<? extends ExposedDevice>> devices) {
@@ -102,14 +102,6 @@ record DeviceSettings(
   /** Some kernels reset the read-ahead of an NBD device with its size. */
   private void resize(VolumeId volume, long sizeBytes) throws IOException {
     frontEnd.resize(volume, sizeBytes);
-    tunePageCache(volume);
-  }
-
-  /** The caller holds the volume's lock. */
-  void tunePageCache(VolumeId volume) {
-    Optional<? extends ExposedDevice> device = devices.apply(volume);
-    if (device.isPresent() && device.get().isKernelDevice()) {
-      PageCache.tune(device.get().devicePath(), attached.get(volume).readAheadBytes);
-    }
+    pageCache.tune(volume);
   }
 }

@@ -86,6 +86,19 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   }
 
   @Override
+  public Limit limitSpaceWait(VolumeId volume) {
+    return attachments.limitSpaceWait(volume);
+  }
+
+  @Override
+  public Optional<Boolean> expectsFullPool(VolumeId volume) {
+    return attachments
+        .writeback(volume)
+        .filter(it -> it != Writeback.STOPPED)
+        .map(it -> it == Writeback.POOL_FILLING);
+  }
+
+  @Override
   public DeviceState deviceState(VolumeId volume) {
     return attachments.deviceState(volume);
   }

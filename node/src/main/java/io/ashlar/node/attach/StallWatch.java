@@ -26,6 +26,7 @@ final class StallWatch {
   private final FrontEnd frontEnd;
   private final Map<VolumeId, Attachment> attached;
   private final Set<VolumeId> resuming;
+  private final PageCacheTuner pageCache;
   private final AtomicBoolean sampling = new AtomicBoolean();
   private final Map<VolumeId, KernelStall> devices = new HashMap<>();
 
@@ -34,11 +35,13 @@ final class StallWatch {
       Attachment.Context context,
       FrontEnd frontEnd,
       Map<VolumeId, Attachment> attached,
-      Set<VolumeId> resuming) {
+      Set<VolumeId> resuming,
+      PageCacheTuner pageCache) {
     this.context = context;
     this.frontEnd = frontEnd;
     this.attached = attached;
     this.resuming = resuming;
+    this.pageCache = pageCache;
   }
 
   /** Call every second. Does not block. The listener gets each stalled volume with the cause. */
@@ -53,6 +56,7 @@ final class StallWatch {
             volumes.addAll(attached.keySet());
             devices.keySet().retainAll(volumes);
             volumes.forEach(volume -> sample(volume, listener));
+            pageCache.update();
           } finally {
             sampling.set(false);
           }

@@ -44,6 +44,25 @@ public interface VolumeAttacher {
     return new FailureLatch();
   }
 
+  /** Ends when it is closed. */
+  interface Limit extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /**
+   * Has the attached volume's writes fail after a timeout if a pool is full. Only for tools and
+   * mounts whose caller sees the error, while no application uses the device.
+   */
+  default Limit limitSpaceWait(VolumeId volume) {
+    return () -> {};
+  }
+
+  /** Whether a pool of the volume is about to fill. Empty while the volume takes no writes. */
+  default Optional<Boolean> expectsFullPool(VolumeId volume) {
+    return Optional.of(false);
+  }
+
   /** The state of the volume's device, without waiting. */
   default DeviceState deviceState(VolumeId volume) {
     return find(volume).isPresent() ? DeviceState.SERVED : DeviceState.ABSENT;

@@ -57,7 +57,7 @@ final class PointDevice implements AutoCloseable {
                     served,
                     served.loop))
             .devicePath();
-    PageCache.tune(path, 0);
+    PageCache.tune(path, 0, PageCache.DirtyLimit.LOOSE);
   }
 
   /**

@@ -23,7 +23,8 @@ record FileSystemCheck(
     try {
       ScratchMount.clear(mounts, mounter, volume);
       Path device = attacher.attach(volume, secrets).devicePath();
-      try (ScratchMount scratch = new ScratchMount(mounts, mounter, volume)) {
+      try (var _ = attacher.limitSpaceWait(volume);
+          ScratchMount scratch = new ScratchMount(mounts, mounter, volume)) {
         return new DeviceGuard(attacher.latch(volume), fileSystems, device)
             .run(
                 FailureLatch.Trigger.READS_AND_WRITES,
@@ -37,7 +38,7 @@ record FileSystemCheck(
   /** Also after a cancellation, when the killed tool may still have the device open. */
   private void detach(VolumeId volume) throws IOException {
     boolean cancelled = Thread.interrupted();
-    try {
+    try (var _ = attacher.limitSpaceWait(volume)) {
       ScratchMount.clear(mounts, mounter, volume);
       attacher.detach(volume);
     } catch (DeviceInUseException open) {

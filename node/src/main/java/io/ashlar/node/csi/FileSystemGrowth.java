@@ -7,19 +7,14 @@ import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Grows a mounted file system with its device, on a node where no kubelet asks for that. */
-final class FileSystemGrowth implements Runnable {
-  private static final Logger log = LoggerFactory.getLogger(FileSystemGrowth.class);
-  private static final Duration INTERVAL = Duration.ofSeconds(2);
+final class FileSystemGrowth {
 
   private final VolumeAttacher attacher;
   private final NodeMounts mounts;
@@ -47,23 +42,7 @@ final class FileSystemGrowth implements Runnable {
     sizes.remove(volume);
   }
 
-  @Override
-  public void run() {
-    try {
-      while (true) {
-        Thread.sleep(INTERVAL);
-        try {
-          step();
-        } catch (IOException | RuntimeException failed) {
-          log.warn("event=growth_not_checked reason=\"{}\"", failed.toString());
-        }
-      }
-    } catch (InterruptedException closed) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void step() throws IOException {
+  void step() throws IOException {
 
     for (Map.Entry<VolumeId, List<MountEntry>> its :
         mounts.byVolume(MountTable.read()).entrySet()) {

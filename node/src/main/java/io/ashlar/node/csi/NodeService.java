@@ -81,6 +81,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   private final FileSystemCheck fileSystemCheck;
   private final FileSystemGrowth growth;
   private final Thread grower;
+  private final Thread remounter;
   private volatile Optional<Supplier<NodeGetStorageHealthResponse>> storageHealth =
       Optional.empty();
 
@@ -116,7 +117,13 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     this.serverMounts = new ExportStaging(attacher, staging, measuring, monitor, tasks, failures);
     this.repairs = new RepairService(staging, tasks, failures);
     this.growth = new FileSystemGrowth(attacher, mounts, this::queueExpansion);
-    this.grower = Thread.ofPlatform().name("file-system-growth").daemon().unstarted(growth);
+    this.grower =
+        new PeriodicStep("file-system-growth", Duration.ofSeconds(2), growth::step).thread();
+    SynchronousMounts synchronous =
+        new SynchronousMounts(attacher, mounts, mounter, records, tasks);
+    this.remounter =
+        new PeriodicStep("synchronous-mounts", Duration.ofSeconds(1), synchronous::step).thread();
+    remounter.start();
     monitor.start();
   }
 
@@ -372,6 +379,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     sweeper.interrupt();
     trimmer.interrupt();
     grower.interrupt();
+    remounter.interrupt();
     monitor.close();
     tasks.close();
     ToolDrain.await(tasks);

@@ -48,6 +48,7 @@ final class StageRecords {
 
   private static final String PATH = "path";
   private static final String READ_ONLY = "readOnly";
+  private static final String FORCED_SYNC = "forcedSync";
   private static final String WRITABLE = "writable.";
   private static final String REBOUND = "rebound.";
   private static final Pattern FILE_NAME = Pattern.compile("\\.(.+)\\.(stage|new)");
@@ -71,6 +72,15 @@ final class StageRecords {
           record.setProperty(PATH, stage.path());
           record.setProperty(READ_ONLY, Boolean.toString(stage.readOnly()));
         });
+  }
+
+  /** Whether the option {@code sync} of the mount is Ashlar's own, and so to be undone. */
+  boolean isForcedSync(VolumeId volume) throws IOException {
+    return read(volume).containsKey(FORCED_SYNC);
+  }
+
+  void forceSync(VolumeId volume, boolean forced) throws IOException {
+    update(volume, record -> record.compute(FORCED_SYNC, (_, _) -> forced ? "true" : null));
   }
 
   void unstaged(VolumeId volume) throws IOException {

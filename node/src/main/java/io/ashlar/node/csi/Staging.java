@@ -93,7 +93,10 @@ final class Staging {
     boolean attachedBefore = attacher.find(volume).isPresent();
     AttachedVolume attached = devices.attach(volume, request.getSecretsMap());
     try {
-      stageAttached(volume, view, withoutBrokenFileSystem(volume, attached, use), use, path);
+      attached = withoutBrokenFileSystem(volume, attached, use);
+      try (var _ = limitSpaceWait(volume, use)) {
+        stageAttached(volume, view, attached, use, path);
+      }
     } catch (IOException | RuntimeException failed) {
       if (!attachedBefore && !isLeftInUse(volume, failed)) {
         detachAfter(failed, volume);
@@ -106,6 +109,12 @@ final class Staging {
       ShareLayout.unshare(path); // it may be a clone or restore of a shared volume
     }
     records.staged(volume, StageRecords.Stage.of(MountTable.read().at(path)));
+  }
+
+  /** A device that is mounted or raw may have an application's writes, which must not fail. */
+  private VolumeAttacher.Limit limitSpaceWait(VolumeId volume, VolumeUse use) throws IOException {
+    boolean unused = !use.block() && mounts.alive(volume).isEmpty();
+    return unused ? attacher.limitSpaceWait(volume) : () -> {};
   }
 
   private boolean isNewWritableMount(VolumeId volume, VolumeUse use) throws IOException {
@@ -134,7 +143,9 @@ final class Staging {
     }
     // This formats a volume that was rewound to before its first mount, with the usual proofs.
     requireDirectory(volume, path);
-    stageAttached(volume, view, attached, use, path);
+    try (var _ = limitSpaceWait(volume, use)) {
+      stageAttached(volume, view, attached, use, path);
+    }
     log.warn("event=mount_repaired volume={} path={}", volume, path);
   }
 
@@ -163,7 +174,9 @@ final class Staging {
       if (!mounts.alive(volume).isEmpty()) {
         throw new RefusedException(Kind.WRONG_STATE, "it is mounted: stop its pods, or unmount it");
       }
-      result = task.run(attached.devicePath());
+      try (var _ = attacher.limitSpaceWait(volume)) {
+        result = task.run(attached.devicePath());
+      }
     } catch (IOException | RuntimeException failed) {
       if (!attachedBefore) {
         detachAfter(failed, volume);
@@ -400,7 +413,7 @@ final class Staging {
   }
 
   private void detachAfter(Exception failed, VolumeId volume) {
-    try {
+    try (var _ = attacher.limitSpaceWait(volume)) { // only the failed tool has written to it
       attacher.detach(volume);
     } catch (IOException | StatusRuntimeException alsoFailed) {
       failed.addSuppressed(alsoFailed);

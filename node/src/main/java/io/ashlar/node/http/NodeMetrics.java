@@ -71,6 +71,7 @@ public final class NodeMetrics {
     private final Map<BlockRequest.Kind, Timer> latency = new EnumMap<>(BlockRequest.Kind.class);
     private final Map<BlockRequest.Kind, Counter> bytes = new EnumMap<>(BlockRequest.Kind.class);
     private final Counter errors;
+    private final Counter spaceWaits;
     private final AtomicLong inSync = new AtomicLong();
     private final AtomicLong resyncDone = new AtomicLong();
     private final AtomicLong resyncLeft = new AtomicLong();
@@ -93,6 +94,9 @@ public final class NodeMetrics {
           .forEach(this::register);
       errors = counter("ashlar_volume_errors", "Failed requests.", tags);
       meters.add(errors);
+      spaceWaits =
+          counter("ashlar_volume_space_waits", "Attempts to write that found a pool full.", tags);
+      meters.add(spaceWaits);
       meters.add(
           gauge("ashlar_volume_fences", "Times a coordinator here was fenced.", tags, fences::get));
       meters.add(
@@ -161,6 +165,10 @@ public final class NodeMetrics {
 
     /** Counts a request that was answered. */
     public void answered(BlockRequest request, BlockRequest.Status status, long nanos) {
+      if (status == BlockRequest.Status.NO_SPACE) {
+        spaceWaits.increment(); // the write is retried, and counts then
+        return;
+      }
       if (!latency.containsKey(request.kind())) {
         register(request.kind());
       }

@@ -101,6 +101,12 @@ public final class Mounter {
     ChildProcess.require(limit, List.of("mount", "-o", "remount,ro", "--", target.toString()));
   }
 
+  /** Makes every write to the file system synchronous, in every namespace, or ends that. */
+  public void remountSynchronous(Path target, boolean synchronous) throws IOException {
+    String options = synchronous ? "remount,sync" : "remount,async";
+    ChildProcess.require(limit, List.of("mount", "-o", options, "--", target.toString()));
+  }
+
   private void unmountAfter(IOException failed, Path target) {
     try {
       unmount(target);

@@ -128,11 +128,15 @@ public final class DiskChanges {
     if (disk.store().failed()) {
       return disk.store().failure();
     }
-    return disks
-        .pool()
-        .balancingTo(disk.id())
-        .map(to -> "balancing: a shard is moving to " + NodeDisk.name(to))
-        .orElse(drains.stallReason(disk.id()));
+    Optional<Long> target = disks.pool().balancingTo(disk.id());
+    if (target.isPresent()) {
+      return "balancing: a shard is moving to " + NodeDisk.name(target.get());
+    }
+    long growable = disk.growth().growableBytes();
+    if (growable > 0 && state(disk) == State.IN_USE) {
+      return "grows as it fills, by up to %d GiB more".formatted(Math.ceilDiv(growable, 1L << 30));
+    }
+    return drains.stallReason(disk.id());
   }
 
   private State state(NodeDisk disk) {

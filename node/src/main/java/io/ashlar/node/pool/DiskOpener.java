@@ -3,6 +3,8 @@ package io.ashlar.node.pool;
 import io.ashlar.block.AlignedPool;
 import io.ashlar.disk.DataDisk;
 import io.ashlar.disk.DiskRefusedException;
+import io.ashlar.disk.FileSizePolicy;
+import io.ashlar.disk.GrowthMonitor;
 import io.ashlar.disk.KeptMemory;
 import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.net.DataLoop;
@@ -75,6 +77,10 @@ final class DiskOpener {
     }
   }
 
+  void createFile(Path path, long bytes) throws IOException {
+    settings.files().create(path, bytes);
+  }
+
   /** Whether it belongs to this cluster, node and pool. */
   boolean isOurs(DiskIdentity disk) {
     return disk.serves(owner.disk(random));
@@ -110,9 +116,10 @@ final class DiskOpener {
       }
       own.identify(Culprit.disk(owner.pool(), disk.found().orElse(ours).diskId()));
       disk.configure(settings.access());
+      FileSizePolicy sizing = settings.sizePolicy(path);
       LogStore store = disk.open(ours, settings.optionsPerDisk(disks), memory, timers);
-      disk.growOnline(store, settings.fileBytesMin(path), timers);
-      return Optional.of(new Ready(new NodeDisk(path, store, store.durableLsn()), timers));
+      GrowthMonitor growth = disk.growOnline(store, sizing, timers);
+      return Optional.of(new Ready(new NodeDisk(path, store, growth, store.durableLsn()), timers));
     } catch (RuntimeException | Error failure) {
       own.blame(failure);
       throw failure;

@@ -3,7 +3,6 @@ package io.ashlar.node.pool;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.disk.DataDisk;
 import io.ashlar.disk.DiskInUseException;
-import io.ashlar.disk.FileDisk;
 import io.ashlar.disk.KeptMemory;
 import io.ashlar.disk.internal.DiskLabel;
 import io.ashlar.internal.quarantine.CrashHistory;
@@ -207,7 +206,7 @@ public final class DiskOpening {
                             all.stream().filter(it -> it.files.hadName(path)))
                         .map(it -> it.owner.pool())
                         .findFirst());
-    return known.isPresent() ? known.get() : settings.classOf(path, settings.fileBytes());
+    return known.isPresent() ? known.get() : settings.classOf(path, settings.files().newBytes());
   }
 
   /**
@@ -388,7 +387,7 @@ public final class DiskOpening {
   /** Never creates a file in place of a missing device or a dangling link. */
   private void createIfMissing(Path disk) throws IOException {
     if (!Files.exists(disk, LinkOption.NOFOLLOW_LINKS) && !disk.toAbsolutePath().startsWith(DEV)) {
-      FileDisk.createFile(disk, settings.fileBytes());
+      settings.files().createConfigured(disk);
     }
   }
 

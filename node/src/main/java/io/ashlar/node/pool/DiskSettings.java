@@ -2,6 +2,7 @@ package io.ashlar.node.pool;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.disk.FileSizePolicy;
 import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.model.internal.DiskClass;
 import io.ashlar.model.internal.Internal;
@@ -29,9 +30,7 @@ import java.util.stream.Collectors;
  *
  * @param paths the data disks, where no filter says which devices they are
  * @param filter of the names of block devices: the data disks are those that it matches
- * @param fileBytes size of a data disk's file if it has to be made
  * @param store how the engines of all data disks together are to behave
- * @param growFiles whether smaller files among {@code paths} are extended to {@code fileBytes}
  * @param adoptNewDevices whether the filter takes blank devices at every start
  * @param balanceRate bytes per second for moves that balance the disks; 0 turns them off
  * @param classRules the first that matches gives a blank disk its class
@@ -39,9 +38,8 @@ import java.util.stream.Collectors;
 public record DiskSettings(
     List<Path> paths,
     Optional<Pattern> filter,
-    long fileBytes,
+    PoolFileSettings files,
     StoreOptions store,
-    boolean growFiles,
     boolean adoptNewDevices,
     long balanceRate,
     List<DiskClassRule> classRules,
@@ -55,44 +53,10 @@ public record DiskSettings(
   public DiskSettings {
     paths = List.copyOf(paths);
     classRules = List.copyOf(classRules);
-    requireSize("--disk-size", fileBytes);
     require(
         balanceRate == 0 || balanceRate >= 1 << 20,
         "--balance-rate %s: want 1M or more, or 0 for no balancing",
         balanceRate);
-  }
-
-  /** Settings that discard on devices, and use no disk loops. */
-  public DiskSettings(
-      List<Path> paths,
-      Optional<Pattern> filter,
-      long fileBytes,
-      StoreOptions store,
-      boolean growFiles,
-      boolean adoptNewDevices,
-      long balanceRate,
-      List<DiskClassRule> classRules) {
-    this(
-        paths,
-        filter,
-        fileBytes,
-        store,
-        growFiles,
-        adoptNewDevices,
-        balanceRate,
-        classRules,
-        DiskAccess.DEFAULT);
-  }
-
-  /** Settings without disk classes, which leave shards where they were placed. */
-  public DiskSettings(
-      List<Path> paths,
-      Optional<Pattern> filter,
-      long fileBytes,
-      StoreOptions store,
-      boolean growFiles,
-      boolean adoptNewDevices) {
-    this(paths, filter, fileBytes, store, growFiles, adoptNewDevices, 0, List.of());
   }
 
   /**
@@ -140,9 +104,8 @@ public record DiskSettings(
     return new DiskSettings(
         paths,
         filter,
-        fileBytes,
+        files,
         store.within(budget, store.mapCacheBytes()),
-        growFiles,
         adoptNewDevices,
         balanceRate,
         classRules,
@@ -154,9 +117,8 @@ public record DiskSettings(
     return new DiskSettings(
         paths,
         filter,
-        fileBytes,
+        files,
         store,
-        growFiles,
         adoptNewDevices,
         balanceRate,
         classRules,
@@ -168,34 +130,18 @@ public record DiskSettings(
     return new DiskSettings(
         paths,
         filter,
-        fileBytes,
+        files,
         optionsPerDisk(pools),
-        growFiles,
         adoptNewDevices,
         balanceRate,
         classRules,
         access);
   }
 
-  /** Settings that leave blank devices alone after the first start with the filter. */
-  public DiskSettings(
-      List<Path> paths,
-      Optional<Pattern> filter,
-      long fileBytes,
-      StoreOptions store,
-      boolean growFiles) {
-    this(paths, filter, fileBytes, store, growFiles, false);
-  }
-
-  /** Settings that leave the size of existing files alone. */
-  public DiskSettings(
-      List<Path> paths, Optional<Pattern> filter, long fileBytes, StoreOptions store) {
-    this(paths, filter, fileBytes, store, false);
-  }
-
-  /** The size to extend this file to, or 0. Files from "ashlar disk add" keep their own size. */
-  long fileBytesMin(Path disk) {
-    return growFiles && filter.isEmpty() && paths.contains(disk) ? fileBytes : 0;
+  /** Files from "ashlar disk add" keep their own size. Blocking. */
+  FileSizePolicy sizePolicy(Path disk) throws IOException {
+    boolean configured = filter.isEmpty() && paths.contains(disk);
+    return configured ? files.apply(disk, paths.size()) : new FileSizePolicy.Fixed(0);
   }
 
   static void requireSize(String what, long bytes) {

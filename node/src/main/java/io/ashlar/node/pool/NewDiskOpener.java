@@ -1,6 +1,5 @@
 package io.ashlar.node.pool;
 
-import io.ashlar.disk.FileDisk;
 import io.ashlar.node.disk.DiskOrders;
 import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.pool.DiskOpener.Ready;
@@ -71,9 +70,9 @@ final class NewDiskOpener {
     return opener.isOurs(disk);
   }
 
-  private static void create(Path path, long bytes) throws DiskRefusal {
+  private void create(Path path, long bytes) throws DiskRefusal {
     try {
-      FileDisk.createFile(path, bytes);
+      opener.createFile(path, bytes);
     } catch (IOException cannot) {
       throw new DiskRefusal(
           DiskRefusal.Kind.INVALID, "cannot create the file: %s", Remedies.explain(cannot));

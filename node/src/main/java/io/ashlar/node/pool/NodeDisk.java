@@ -1,5 +1,6 @@
 package io.ashlar.node.pool;
 
+import io.ashlar.disk.GrowthMonitor;
 import io.ashlar.store.LogStore;
 import java.nio.file.Path;
 
@@ -9,7 +10,7 @@ import java.nio.file.Path;
  * @param store loop thread only
  * @param openedLsn where its log ended when it was opened
  */
-record NodeDisk(Path path, LogStore store, long openedLsn) {
+record NodeDisk(Path path, LogStore store, GrowthMonitor growth, long openedLsn) {
   /** Formats a disk id. */
   static String name(long id) {
     return "%016x".formatted(id);

@@ -65,6 +65,17 @@ public final class NodeDisks implements AutoCloseable {
     return pool;
   }
 
+  /** The capacity that the pool's files can still gain by themselves. */
+  public long growableBytes() {
+    long bytes = 0;
+    for (NodeDisk disk : disks) {
+      if (!orders.current().draining().contains(disk.id())) {
+        bytes += disk.growth().growableBytes();
+      }
+    }
+    return bytes;
+  }
+
   /** Whether the pool has no disk, not even a failed one or one that it could not start without. */
   public boolean isComputeOnly() {
     return disks.isEmpty() && !awaitsDisks();

@@ -26,6 +26,8 @@ import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.Held;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.qos.FairScheduler;
 import io.ashlar.node.rehearsal.StandInController;
 import io.ashlar.protocol.CoordinatorState;
 import io.ashlar.runtime.ReplicaHost;
@@ -159,7 +161,8 @@ final class AttachmentsTest {
         new Attachments(
             SmallNode.ID,
             node.loop(),
-            coordinators,
+            PerLoop.single(new VolumeLoop(node.loop(), coordinators)),
+            new FairScheduler(BootClock::nanos, node.loop(), true),
             controller,
             new FuseFrontend(
                 FuseOptions.of("attachments-test", folder.resolve("run"), folder.resolve("dev")),
@@ -167,6 +170,7 @@ final class AttachmentsTest {
             new AttachmentNotes(folder.resolve("attachments")),
             new AttachmentKeys(keeper, request -> {}, Optional.empty()),
             new NodeMetrics(),
+            new FillingPools(),
             BootClock::nanos);
     CompletableFuture<Optional<String>> made = new CompletableFuture<>();
     ReplicaMeta meta =

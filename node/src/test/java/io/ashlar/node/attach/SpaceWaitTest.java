@@ -29,7 +29,28 @@ final class SpaceWaitTest {
   }
 
   @Test
-  void afterTheTimeoutWritesFailUntilTheShortageEnds() {
+  void anApplicationWaitsForADay() {
+    for (int time = 0; time < 86_400; time++) {
+      assertThat(deferAt(time) && wait.isWaiting()).isTrue();
+    }
+    seconds += 2;
+    assertThat(wait.isWaiting()).isFalse();
+  }
+
+  @Test
+  void theTimeoutOfAToolEndsWithIt() {
+    wait.limit(true);
+    for (int time = 0; time <= 45; time++) {
+      deferAt(time);
+    }
+    assertThat(deferAt(46)).isFalse();
+    wait.limit(false);
+    assertThat(deferAt(46)).isTrue();
+  }
+
+  @Test
+  void afterTheTimeoutWritesOfAToolFailUntilTheShortageEnds() {
+    wait.limit(true);
     for (int time = 0; time < 45; time++) {
       assertThat(deferAt(time)).isTrue();
     }
@@ -40,6 +61,7 @@ final class SpaceWaitTest {
 
   @Test
   void eachShortageGetsTheWholeTimeout() {
+    wait.limit(true);
     assertThat(deferAt(0)).isTrue();
     for (int time = 30; time < 75; time++) {
       assertThat(deferAt(time)).isTrue();

@@ -14,7 +14,6 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreOpenException;
-import io.ashlar.store.StoreOptions;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -52,8 +51,7 @@ final class DiskOpeningTest {
     List<Path> paths = Arrays.stream(disks).map(Path::of).toList();
     Optional<Pattern> filter =
         Optional.of(Pattern.compile("no-such-device")).filter(_ -> paths.isEmpty());
-    DiskSettings settings =
-        new DiskSettings(paths, filter, DiskSettings.FILE_BYTES_MIN, StoreOptions.DEFAULT);
+    DiskSettings settings = TestDiskSettings.of(paths, filter, DiskSettings.FILE_BYTES_MIN);
     DiskOpening.Owner owner = new DiskOpening.Owner("c", new NodeId("n1"), "default");
     AlignedPool payloads = new AlignedPool(1 << 20);
     return new DiskOpening(

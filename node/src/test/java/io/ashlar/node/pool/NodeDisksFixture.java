@@ -18,7 +18,6 @@ import io.ashlar.node.pool.DiskChanges.State;
 import io.ashlar.node.pool.DiskRefusal.Kind;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
-import io.ashlar.store.StoreOptions;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -69,11 +68,8 @@ abstract class NodeDisksFixture {
 
     Life(int featureLevel, Path... configured) throws IOException, InterruptedException {
       DiskSettings settings =
-          new DiskSettings(
-              Arrays.asList(configured),
-              Optional.empty(),
-              DiskSettings.FILE_BYTES_MIN,
-              StoreOptions.DEFAULT);
+          TestDiskSettings.of(
+              Arrays.asList(configured), Optional.empty(), DiskSettings.FILE_BYTES_MIN);
       disks =
           new DiskOpening(
                   folder,

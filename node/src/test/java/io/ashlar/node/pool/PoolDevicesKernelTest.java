@@ -8,7 +8,6 @@ import io.ashlar.block.AlignedPool;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.net.DataLoop;
-import io.ashlar.store.StoreOptions;
 import io.ashlar.sys.FileDescriptorIo;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,13 +50,7 @@ final class PoolDevicesKernelTest {
 
   private NodeDisks open(String filter) throws Exception {
     DiskSettings settings =
-        new DiskSettings(
-            List.of(),
-            Optional.of(Pattern.compile(filter)),
-            GIB,
-            StoreOptions.DEFAULT,
-            false,
-            adoptNew);
+        TestDiskSettings.of(List.of(), Optional.of(Pattern.compile(filter)), GIB, adoptNew);
     return new DiskOpening(
             folder,
             settings,

@@ -53,7 +53,8 @@ public final class DiskGrowth {
     return Format.segmentCountMax(segments.segmentPages());
   }
 
-  private int fitting(long diskBytes) {
+  /** The segments that the log can use on a disk of this size. */
+  public int fitting(long diskBytes) {
     return Math.min(
         Format.segmentsIn(diskBytes, segments.segmentPages()), regions * regionSegments());
   }

@@ -39,8 +39,16 @@ public final class SpaceBudget {
   }
 
   private long capacityUnits() {
-    int usable = segments.count() - RESERVED_SEGMENTS - segments.count() / 64;
-    return Math.max(0, usable) * unitsPerSegment;
+    return capacityUnits(segments.count());
+  }
+
+  private long capacityUnits(int count) {
+    return Math.max(0, count - RESERVED_SEGMENTS - count / 64) * unitsPerSegment;
+  }
+
+  /** The capacity in blocks that the disk would gain with this many segments in all. */
+  public long gainBlocks(int count) {
+    return Math.max(0, capacityUnits(count) - capacityUnits()) / UNITS_PER_PAGE;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.ashlar.sanity.faults;
 
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.cluster.PoolFiller;
 import java.io.IOException;
 
 /**
@@ -29,12 +30,7 @@ final class Ballast {
 
   /** Writes until there is no room any more. */
   void fill() throws IOException, InterruptedException {
-    String write =
-        "dd if=/dev/urandom of=" + volume.target(node) + " bs=1M oflag=direct 2>&1; true";
-    String said = cluster.exec(node, "sh", "-c", write);
-    if (!said.contains("No space left on device")) {
-      throw new IOException("the disk of " + node + " does not fill up: " + said);
-    }
+    PoolFiller.fill(cluster, volume, node);
   }
 
   void free() throws IOException, InterruptedException {

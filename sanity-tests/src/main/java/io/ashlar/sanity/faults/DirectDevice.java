@@ -11,7 +11,6 @@ import java.nio.file.Path;
  * the volume. Buffers are those of {@link #buffer}. Any thread.
  */
 final class DirectDevice implements AutoCloseable {
-  private static final int ENOSPC = 28;
 
   private final int descriptor;
 
@@ -31,17 +30,9 @@ final class DirectDevice implements AutoCloseable {
     check("read", FileDescriptorIo.read(descriptor, into, offset(block)));
   }
 
-  /**
-   * Writes the buffer up to its limit.
-   *
-   * @return false if there is no room for it
-   */
-  boolean write(ByteBuffer from, int block) throws IOException {
-    int errno = FileDescriptorIo.write(descriptor, from, offset(block));
-    if (errno != ENOSPC) {
-      check("write", errno);
-    }
-    return errno != ENOSPC;
+  /** Writes the buffer up to its limit. */
+  void write(ByteBuffer from, int block) throws IOException {
+    check("write", FileDescriptorIo.write(descriptor, from, offset(block)));
   }
 
   void flush() throws IOException {

@@ -72,8 +72,6 @@ final class FaultRounds {
   private final Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
 
   /** A disk was full in the round before this one. */
-  private boolean wasFull;
-
   FaultRounds(
       DevCluster cluster,
       SplittableRandom random,
@@ -201,7 +199,6 @@ final class FaultRounds {
         strike.machine.ballast().get().useAgain();
       }
     }
-    requireRoom(strikes.stream().anyMatch(strike -> strike.fault == Fault.DISK_FULL));
   }
 
   /**
@@ -216,17 +213,6 @@ final class FaultRounds {
     List<String> holders = volume.holders(nodes);
     return holders.stream().anyMatch(node -> struck(strikes, node, by).isPresent())
         && holders.stream().allMatch(node -> struck(strikes, node, REMOVING).isPresent());
-  }
-
-  /** Nobody is told that there is no room while there is. */
-  private void requireRoom(boolean isFull) throws IOException {
-    for (UsedVolume volume : volumes) {
-      long refusals = volume.takeRefusals();
-      if (refusals > 0 && !isFull && !wasFull) {
-        throw new IOException(volume.name() + " had no room for " + refusals + " writes");
-      }
-    }
-    wasFull = isFull;
   }
 
   /** Volumes leave machines that do not answer, some of them, and now and then others. */

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One session of several threads on a device, each with a part of the blocks for itself: writes,
@@ -40,7 +39,6 @@ final class LedgerLoad {
   private volatile boolean fenced;
   private volatile Optional<String> error = Optional.empty();
   private volatile long longestNanos;
-  private final AtomicLong refusals = new AtomicLong();
   private final long[] begunAt;
 
   private LedgerLoad(Ledger ledger, Path device, Pace pace) {
@@ -88,11 +86,8 @@ final class LedgerLoad {
     begunAt[part] = System.nanoTime();
     if (random.nextInt(3) > 0) {
       long number = ledger.begin(first, buffer);
-      if (opened.write(buffer, first)) {
-        ledger.acknowledged(session, number, first, count, late);
-      } else { // a daemon that was killed may have begun it, so nobody knows its outcome
-        refusals.incrementAndGet();
-      }
+      opened.write(buffer, first);
+      ledger.acknowledged(session, number, first, count, late);
     } else {
       opened.read(buffer, first);
       ledger.read(session, first, buffer);
@@ -114,11 +109,6 @@ final class LedgerLoad {
   /** Why it ended by itself. */
   Optional<String> error() {
     return error;
-  }
-
-  /** Writes for which there was no room, since this was asked last. */
-  long takeRefusals() {
-    return refusals.getAndSet(0);
   }
 
   /** How long the oldest request has been waiting. */

@@ -124,11 +124,6 @@ final class UsedVolume {
     return load.takeLongestSeconds();
   }
 
-  /** Writes for which there was no room, since this was asked last. */
-  long takeRefusals() {
-    return load.takeRefusals();
-  }
-
   private Path device() {
     return cluster.folder(consumer).resolve("dev").resolve(volume.id());
   }

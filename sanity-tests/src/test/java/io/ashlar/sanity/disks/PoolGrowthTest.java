@@ -5,7 +5,6 @@ import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.run;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
@@ -16,6 +15,7 @@ import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -63,14 +63,21 @@ final class PoolGrowthTest {
   @Order(1)
   @Test
   void aFullPoolAcceptsWritesOnceItsFileIsEnlarged() throws Exception {
-    assertThatThrownBy(() -> io("write -P 2 100M 200M")).hasMessageContaining("No space left");
+    FutureTask<Void> write =
+        new FutureTask<>(
+            () -> {
+              io("write -P 2 100M 200M");
+              return null;
+            });
+    Thread.ofPlatform().daemon().start(write);
+    cluster.awaitFindings("OutOfSpace");
     long daemon = cluster.daemon(NODE);
     long before = capacity();
 
     run("truncate", "-s", "1312M", file);
     awaitGrowth(before);
 
-    io("write -P 2 100M 200M");
+    write.get();
     io("read -P 2 100M 200M");
     assertThat(cluster.daemon(NODE)).isEqualTo(daemon);
     assertThat(512 * Long.parseLong(run("stat", "-c", "%b", file)))

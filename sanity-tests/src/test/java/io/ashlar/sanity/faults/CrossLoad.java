@@ -46,9 +46,7 @@ final class CrossLoad implements AutoCloseable {
         int first = half * size + random.nextInt(size - count);
         boolean swapped = random.nextBoolean();
         long number = ledger.begin(first, buffer.clear().limit(count * Ledger.BLOCK_BYTES));
-        if (!(swapped ? other : one).write(buffer, first)) {
-          throw new IOException("no space");
-        }
+        (swapped ? other : one).write(buffer, first);
         ledger.acknowledged(session, number, first, count, false);
         (swapped ? one : other).read(buffer.clear().limit(count * Ledger.BLOCK_BYTES), first);
         ledger.read(session, first, buffer);

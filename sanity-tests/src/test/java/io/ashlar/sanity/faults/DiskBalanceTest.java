@@ -87,9 +87,6 @@ final class DiskBalanceTest {
     }
 
     await("they hold more than one disk can", TIMEOUT, () -> storedMebibytes() > oneDisk + 10);
-    for (UsedVolume volume : volumes) {
-      assertThat(volume.takeRefusals()).isZero();
-    }
     assertThat(log()).contains("event=shard_moved ").doesNotContain("event=out_of_space");
     verify(volumes, List.of(NODE));
   }

@@ -73,7 +73,7 @@ final class MultiAttachTest {
       cluster.cli("volume", "resize", "disk", "32M");
       Waits.await(() -> sizeOn("node1") == 2 * BYTES && sizeOn("node2") == 2 * BYTES);
       try (DirectDevice forwarding = new DirectDevice(volume.device("node2"))) {
-        assertThat(forwarding.write(DirectDevice.buffer(1), 2 * ledger.blocks() - 1)).isTrue();
+        forwarding.write(DirectDevice.buffer(1), 2 * ledger.blocks() - 1);
       }
 
       for (String node : List.of("node2", "node1", "node3")) {

@@ -228,7 +228,6 @@ final class RollingUpgradeTest {
   private void assertHealthy(String step) throws Exception {
     for (UsedVolume volume : volumes) {
       volume.recover(false, volume.consumer());
-      assertThat(volume.takeRefusals()).as("ENOSPC on %s", volume.name()).isZero();
     }
     fileLoad.await(10, 60);
     assertThat(fileLoad.errors()).as("errors on ext4: %s", fileLoad.lastError()).isZero();

@@ -253,6 +253,8 @@ final class FrontEndContractTest {
     assumeFalse(BEFORE_6_9, "a known defect below Linux 6.2, which has no strict_limit");
     try (GuestVolume stalled = volume(BLOCK, 1024)) {
       stalled.run("dd if=/dev/zero of=$1 bs=1M count=32 conv=fsync"); // earns it a share
+      stalled.set("bandwidth-limit", "1Gi"); // a stopped daemon cannot make the limit strict
+      guest.await("grep -qx 1 $1/bdi/strict_limit", stalled.sysfs());
       String percent =
           guest.run(
               """
@@ -273,6 +275,35 @@ final class FrontEndContractTest {
               node.daemonPid());
       say("A stalled volume has " + percent + "% of the dirty pages that the machine allows");
       assertThat(Integer.parseInt(percent)).isLessThan(25);
+    }
+  }
+
+  /** A strict limit would write each page again soon after it was dirtied. */
+  @Test
+  void aPodWithAMemoryLimitRewritesAFileInMemory() throws Exception {
+    try (GuestVolume volume = volume(EXT4, 128)) {
+      String mebibytes =
+          guest.run(
+              """
+              group=$(mktemp -d)
+              mount -t cgroup2 none $group
+              echo +memory >$group/cgroup.subtree_control
+              mkdir -p $group/pod
+              echo 256M >$group/pod/memory.max
+              dd if=/dev/zero of=$1/file bs=1M count=16 conv=fsync status=none
+              echo 1 >/proc/sys/vm/drop_caches
+              read -r _ _ _ _ _ _ before _ <$2/stat
+              (echo $BASHPID >$group/pod/cgroup.procs
+                exec fio --name=rewrite --filename=$1/file --thread --rw=randwrite --bs=8k --size=16m \
+                --io_size=96m --norandommap --end_fsync=1 --disk_util=0 >/dev/null)
+              read -r _ _ _ _ _ _ after _ <$2/stat
+              umount $group
+              echo $(((after - before) / 2048))
+              """,
+              volume.path(),
+              volume.sysfs());
+      say("Rewriting a file of 16 MiB six times wrote " + mebibytes + " MiB");
+      assertThat(Integer.parseInt(mebibytes)).isLessThan(40);
     }
   }
 

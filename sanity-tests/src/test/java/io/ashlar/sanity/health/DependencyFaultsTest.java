@@ -4,6 +4,7 @@ import static io.ashlar.sanity.internal.checks.ProductFeature.HEALTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.PoolFiller;
 import io.ashlar.sanity.compat.Release;
 import io.ashlar.sanity.health.FaultyCluster.Undo;
 import io.ashlar.sanity.internal.checks.Check;
@@ -95,7 +96,7 @@ final class DependencyFaultsTest {
                 DependencyFaultsTest::fullPool,
                 "PoolNearlyFull",
                 "node1",
-                () -> cluster.awaitFinding("OutOfSpace", "pool space")),
+                () -> cluster.awaitFinding("OutOfSpace", "wait for space")),
             new Cell("disk refusing", DependencyFaultsTest::failedDisk, "DiskFailed", "node2/disk"),
             new Cell("state slow", () -> stateDirectory(SLOW), state, "node1 is slow"),
             new Cell("state hung", () -> stateDirectory(HUNG), state, "no progress"),
@@ -204,7 +205,7 @@ final class DependencyFaultsTest {
     CsiVolume large = CsiVolume.createOn(cluster, "large", 2L << 30, "node1");
     large.attach("node1");
     large.mount("node1");
-    Undo load = cluster.load(large, "node1", "--rw=write --bs=1M");
+    PoolFiller load = PoolFiller.start(cluster, large, "node1");
     return Undo.of(
         () -> {
           load.close();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.cluster.PoolFiller;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.fixture.Nodes;
@@ -15,9 +16,9 @@ import io.ashlar.sanity.internal.fixture.TestCluster;
 import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -138,22 +139,19 @@ final class IscsiTargetTest {
 
   @Test
   @Order(3)
-  void aFullPoolIsNoMediumError() throws Exception {
+  void aWriteToAFullPoolWaitsForSpace() throws Exception {
     CsiVolume hog = CsiVolume.create(cluster, "hog", 1L << 30, 1, CsiVolume.BLOCK, Map.of());
     hog.attach("node1");
     hog.mount("node1");
     cluster.exec("node1", "blkdiscard", "--force", volume.target("node1").toString());
-    cluster.exec(
-        Duration.ofMinutes(5),
-        "node1",
-        "sh",
-        "-c",
-        "! dd if=/dev/urandom of=$0 bs=4M oflag=direct",
-        hog.target("node1").toString());
-    assertThat(qemuIo(120, "write -P 1 0 48M")).contains("No space left on device");
+    PoolFiller.fill(cluster, hog, "node1");
+    FutureTask<String> write = new FutureTask<>(() -> qemuIo(120, "write -P 1 0 48M"));
+    Thread.ofPlatform().daemon().start(write);
+    cluster.awaitField("/volumes/" + volume.id(), "state", "OutOfSpace");
     hog.unmount("node1");
     hog.detach("node1");
     hog.delete();
+    assertThat(write.get()).endsWith("exit=0");
   }
 
   private static String qemuIo(int seconds, String command) throws Exception {

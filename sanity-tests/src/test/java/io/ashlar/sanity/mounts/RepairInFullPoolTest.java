@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.PoolFiller;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Tier;
 import io.ashlar.sanity.internal.fixture.Nodes;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
 import io.ashlar.sanity.internal.fixture.Waits;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -93,14 +93,7 @@ final class RepairInFullPoolTest {
             Map.of("ashlar.io/compression", "none", "ashlar.io/keep-deleted", "0"));
     hog.attach(NODE);
     hog.stage(NODE);
-    long written = 0;
-    try {
-      for (; freeBytes() > 19 << 20; written += 4) {
-        cluster.io(hog, NODE, "write %dM 4M".formatted(written));
-      }
-    } catch (IOException full) {
-      assertThat(full).hasMessageContaining("No space left");
-    }
+    PoolFiller.fill(cluster, hog, NODE);
 
     assertThat(repair("--dry-run"))
         .contains("was not checked", "pool of node node1 is full", "exit=1")

@@ -12,8 +12,6 @@ import io.ashlar.sanity.internal.checks.Check;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,55 +185,6 @@ final class VolumeBehaviourTest extends VolumeScenario {
         clone,
         "dd if=%s bs=512 count=32 iflag=direct | cmp - %s"
             .formatted(clone.data(NODE, POD), expected));
-  }
-
-  /** On Kubernetes the controller restarts the pod of a dead mount, even while the pool is full. */
-  @Test
-  void fileSystemsAreWritableAfterAFullPool() throws Throwable {
-    List<PodVolume> volumes = List.of(withFiles("ext4"), withFiles("xfs"));
-    PodVolume ballast = start(create(claim(CsiVolume.BLOCK, 2048 * MIB)), NODE);
-    assertThatThrownBy(() -> sh(ballast, "dd if=/dev/zero of=$pod bs=1M oflag=direct"))
-        .hasMessageContaining("No space left");
-    // In parallel, because each waits for space first.
-    try (ExecutorService threads = Executors.newCachedThreadPool()) {
-      for (var writer :
-          volumes.stream().map(it -> threads.submit(() -> writeUntilBroken(it))).toList()) {
-        assertThatThrownBy(writer::get)
-            .hasMessageFindingMatch("Read-only file system|Input/output error");
-      }
-    }
-    for (PodVolume volume : volumes) {
-      stop(volume, NODE);
-      var _ = start(volume, NODE);
-      assertFiles(volume);
-    }
-    sh(ballast, "dd if=/dev/urandom of=$pod bs=1M count=32 oflag=direct conv=notrunc,fsync");
-    cluster.awaitText("/status", "Its largest volumes");
-
-    sh(ballast, "blkdiscard $pod");
-    for (PodVolume volume : volumes) {
-      eventually(
-          () -> {
-            restartPod(volume);
-            volume.write(NODE, POD, "again");
-          });
-      assertFiles(volume);
-      stop(volume, NODE);
-      volume.attach(NODE, true);
-      volume.stage(NODE);
-    }
-    sh(volumes.getFirst(), "e2fsck -fn $device");
-    sh(volumes.getLast(), "umount $device; xfs_repair -n $device");
-  }
-
-  private static String writeUntilBroken(PodVolume volume) throws Exception {
-    return sh(
-        volume,
-        """
-        cd $pod
-        dd if=/dev/zero of=large bs=64K oflag=direct || true
-        for i in {1..200}; do mkdir -p d$i/{1..100}; sync d$i || true; done
-        """);
   }
 
   private static void restartPod(PodVolume volume) throws InterruptedException {

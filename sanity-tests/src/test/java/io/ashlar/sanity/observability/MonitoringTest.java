@@ -4,11 +4,11 @@ import static io.ashlar.sanity.internal.checks.ProductFeature.METRICS;
 import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.observability.SampleVolumes.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.PoolFiller;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.fixture.Nodes;
 import io.ashlar.sanity.internal.fixture.Scenario;
@@ -171,11 +171,13 @@ final class MonitoringTest {
   @Order(6)
   void aFullPoolFiresItsAlerts() throws Exception {
     CsiVolume large = CsiVolume.createOn(cluster, "large", 1024 * MIB, "node2");
-    assertThatThrownBy(() -> volumes.fill(large, "node2", 1024 * MIB))
-        .hasMessageContaining("error writing");
-    prometheus.awaitAlert("AshlarPoolFilling", "node2");
-    prometheus.awaitAlert("AshlarPoolFull", "node2");
-    prometheus.awaitAlert("AshlarVolumeOutOfSpace", large.id());
+    large.attach("node2");
+    large.mount("node2");
+    try (var _ = PoolFiller.start(cluster, large, "node2")) {
+      prometheus.awaitAlert("AshlarPoolFilling", "node2");
+      prometheus.awaitAlert("AshlarPoolFull", "node2");
+      prometheus.awaitAlert("AshlarVolumeOutOfSpace", large.id());
+    }
     large.unmount("node2");
     large.detach("node2");
     large.delete();

@@ -94,7 +94,7 @@ public final class GroupSnapshotService {
       List<VolumeRecord> volumes =
           volumeIds.stream().map(id -> records.require(id).value()).toList();
       volumes.forEach(this::requireIndependent);
-      volumes.forEach(it -> snapshots.requireMemory(it, name));
+      volumes.forEach(it -> snapshots.requireResources(it, name, false));
       if (attempt == 0) {
         deadline = SnapshotSync.run(cluster, volumes, deadline);
       }

@@ -6,8 +6,12 @@ import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Page;
 import io.ashlar.controller.internal.request.Reconciliation;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -144,7 +148,7 @@ public final class SnapshotService {
       return record;
     }
     requirePossible(record, name.startsWith(BackupRecord.SNAPSHOT_PREFIX));
-    requireMemory(record, name);
+    requireResources(record, name, hidden);
     return SnapshotChanges.wanted(record, name, hidden, "", cluster.platform().epochMillis());
   }
 
@@ -157,14 +161,25 @@ public final class SnapshotService {
   }
 
   /**
-   * Each snapshot takes heap on every node with a replica. That of a backup is exempt, because it
-   * replaces the previous backup's.
+   * Each snapshot takes heap on every node with a replica, and makes every overwrite take space.
+   * That of a backup is exempt, because it replaces the previous backup's.
+   *
+   * @param forClone the clone's own admission counts the space
    */
-  void requireMemory(VolumeRecord record, String name) {
+  void requireResources(VolumeRecord record, String name, boolean forClone) {
     if (name.startsWith(BackupRecord.SNAPSHOT_PREFIX)) {
       return;
     }
     for (Member member : record.replicas()) {
+      if (!forClone && member.inSync() && isNearlyFull(member)) {
+        throw new RefusedException(
+            Kind.EXHAUSTED,
+            "volume %s takes no new snapshot, because the pool of node %s is nearly full and a"
+                + " snapshot would keep overwritten data in it. Delete snapshots or volumes, or add"
+                + " a disk",
+            record.id(),
+            PoolId.of(member));
+      }
       Optional<String> shortage = cluster.nodes().dependencies().memoryShortage(member.node());
       if (shortage.isPresent()) {
         throw new RefusedException(
@@ -175,6 +190,17 @@ public final class SnapshotService {
             shortage.get());
       }
     }
+  }
+
+  private boolean isNearlyFull(Member member) {
+    Optional<NodeStatus> node = cluster.nodes().find(member.node());
+    if (node.isEmpty() || !node.get().reachable()) {
+      return false;
+    }
+    Optional<PoolState> pool = node.get().pool(member.pool());
+    return pool.isPresent()
+        && !pool.get().failed()
+        && (pool.get().isAboutToFill() || PoolUsage.ALMOST_FULL.isReached(pool.get(), 0));
   }
 
   /**

@@ -321,8 +321,8 @@ public enum FindingCode {
       "Remove the cause that the finding names, or run `ashlar operation cancel`.",
       "operations.md#when-an-operation-stalls"),
   OUT_OF_SPACE(
-      "Writes fail because a pool with a replica is full.",
-      "Add a disk, delete snapshots or volumes, or run `fstrim`.",
+      "Writes wait because a pool with a replica is full. Nothing is lost.",
+      "Add a disk, or delete snapshots or unmounted volumes.",
       "troubleshooting.md#a-pool-is-full"),
   POOL_CLAIM_NOT_PORTABLE(
       "More than a zone confines the volume of a pool claim, so a drain of its node copies the"
@@ -343,7 +343,8 @@ public enum FindingCode {
       "Add a working disk, or repair the failed one and restart the node daemon.",
       "troubleshooting.md#a-disk-fails-or-corrupts-data"),
   POOL_IN_MEMORY(
-      "A pool file is on a tmpfs, so its data is lost when the machine stops.",
+      "A pool file is on a tmpfs, so its data is lost when the machine stops. The pool takes no new"
+          + " replicas.",
       "Add a persistent disk, then drain and remove the file. For a new installation, set the chart"
           + " value `node.dataDir`.",
       "disks.md#pool-files-on-the-system-disk"),
@@ -511,6 +512,11 @@ public enum FindingCode {
       "A volume was demoted, and no other has taken over.",
       "Promote the standby in the other cluster, or cancel the demotion.",
       "mirrors.md#switch-single-standbys-over"),
+  VOLUME_EXCEEDS_POOLS(
+      "A volume is larger than every pool of its disk class, so its writes will wait for space"
+          + " before its file system is full.",
+      "Add or grow disks before the volume holds that much.",
+      "disks.md#grow-a-pool"),
   VOLUME_FENCING(
       "A volume's previous node is being fenced.",
       "None, if an in-sync replica is reachable: it ends with that node's lease.",

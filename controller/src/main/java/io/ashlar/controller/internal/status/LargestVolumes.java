@@ -10,6 +10,7 @@ import io.ashlar.model.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -17,7 +18,11 @@ import java.util.stream.Collectors;
 record LargestVolumes(Cluster cluster, Function<VolumeRecord, String> name) {
   private static final int NAMED_MAX = 3;
 
-  private record Holder(VolumeRecord volume, long bytes) {}
+  private record Holder(VolumeRecord volume, ReplicaSizes.Size size) {
+    long bytes() {
+      return size.atMostBytes();
+    }
+  }
 
   /** A sentence with a leading space; empty if no node has reported a size. */
   String in(PoolId pool) {
@@ -26,9 +31,9 @@ record LargestVolumes(Cluster cluster, Function<VolumeRecord, String> name) {
     for (Versioned<VolumeRecord> stored : cluster.volumesOn(pool.node())) {
       VolumeRecord volume = stored.value();
       for (Member member : volume.replicas()) {
-        long bytes = sizes.of(member, volume.id()).map(ReplicaSizes.Size::atMostBytes).orElse(0L);
-        if (bytes > 0 && PoolId.of(member).equals(pool)) {
-          holders.add(new Holder(volume, bytes));
+        Optional<ReplicaSizes.Size> size = sizes.of(member, volume.id());
+        if (size.isPresent() && size.get().atMostBytes() > 0 && PoolId.of(member).equals(pool)) {
+          holders.add(new Holder(volume, size.get()));
         }
       }
     }
@@ -38,7 +43,18 @@ record LargestVolumes(Cluster cluster, Function<VolumeRecord, String> name) {
     return holders.stream()
         .sorted(Comparator.comparingLong(Holder::bytes).reversed())
         .limit(NAMED_MAX)
-        .map(it -> "%s (%s)".formatted(name.apply(it.volume), ByteText.of(it.bytes)))
+        .map(this::describe)
         .collect(Collectors.joining(", ", " Its largest volumes, with their snapshots: ", "."));
+  }
+
+  private String describe(Holder holder) {
+    String text = ByteText.of(holder.bytes());
+    if (holder.size.snapshotBytes() > 0) {
+      text += ", of which %s only in snapshots".formatted(ByteText.of(holder.size.snapshotBytes()));
+    }
+    if (holder.volume.trashed()) {
+      text += ", in the trash";
+    }
+    return "%s (%s)".formatted(name.apply(holder.volume), text);
   }
 }

@@ -4,12 +4,16 @@ import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.internal.space.Account;
 import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.internal.status.Finding.Severity;
+import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.CatalogLoad;
 import io.ashlar.model.NodeId;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -78,6 +82,46 @@ final class LimitFindings {
               "ashlar node get " + node));
     }
     return findings;
+  }
+
+  /** Volumes are thin, so such a volume works until its data fills the pool. */
+  static Optional<Finding> ofOversizedVolumes(
+      List<VolumeRecord> records, List<NodeStatus> nodes, Function<VolumeRecord, String> name) {
+    Map<String, Long> largestPools = new HashMap<>();
+    for (NodeStatus node : nodes) {
+      node.record()
+          .pools()
+          .forEach(it -> largestPools.merge(it.name(), it.totalBytes(), Math::max));
+    }
+    List<VolumeRecord> oversized = new ArrayList<>();
+    for (VolumeRecord volume : records) {
+      long poolBytes = largestPools.getOrDefault(volume.spec().diskClass(), 0L);
+      if (volume.visible() && poolBytes > 0 && volume.spec().sizeBytes() > poolBytes) {
+        oversized.add(volume);
+      }
+    }
+    if (oversized.isEmpty()) {
+      return Optional.empty();
+    }
+    oversized.sort(Comparator.comparing(name));
+    VolumeRecord first = oversized.getFirst();
+    return Optional.of(
+        new Finding(
+            Severity.INFO,
+            FindingCode.VOLUME_EXCEEDS_POOLS,
+            "%s larger than every pool. %s has %s, and the largest pool holds %s."
+                .formatted(
+                    oversized.size() == 1 ? "1 volume is" : oversized.size() + " volumes are",
+                    name.apply(first),
+                    ByteText.of(first.spec().sizeBytes()),
+                    ByteText.of(largestPools.get(first.spec().diskClass()))),
+            "Its writes will wait for space before its file system is full. Add or grow disks"
+                + " before it holds that much.",
+            "ashlar disk list --all-nodes",
+            oversized.stream()
+                .map(it -> new Finding.Subject(it.id().value(), name.apply(it)))
+                .toList(),
+            oversized.size()));
   }
 
   static Optional<Finding> ofPool(Account account, SpacePolicy policy) {

@@ -364,6 +364,9 @@ public final class StatusService {
       List<VolumeRecord> records, List<NodeStatus> nodes, Function<VolumeRecord, String> name) {
     List<Finding> all = new ArrayList<>();
     LimitFindings.ofSnapshots(records, name).ifPresent(all::add);
+    if (cluster.nodes().isLivenessKnown()) {
+      LimitFindings.ofOversizedVolumes(records, nodes, name).ifPresent(all::add);
+    }
     for (NodeStatus node : nodes) {
       List<VolumeRecord> volumes =
           cluster.volumesOn(node.id()).stream().map(Versioned::value).toList();

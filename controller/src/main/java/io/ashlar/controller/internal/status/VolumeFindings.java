@@ -193,8 +193,9 @@ final class VolumeFindings {
               Severity.CRITICAL,
               FindingCode.OUT_OF_SPACE,
               it -> it.health().has(VolumeFault.Kind.OUT_OF_SPACE),
-              "writes failing for lack of pool space",
-              "Add a disk to the full node, delete snapshots or volumes, or run fstrim.",
+              "writes that wait for space in a full pool",
+              "Nothing is lost, and the writes continue when there is space. Add a disk to the full"
+                  + " node, or delete snapshots or unmounted volumes.",
               "ashlar disk list --all-nodes"),
           new Rule(
               Severity.CRITICAL,

@@ -7,6 +7,7 @@ import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
+import io.ashlar.node.mount.internal.PageCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,6 +126,7 @@ final class DeviceTeardown {
     }
     Path node = options.deviceNode(volume);
     if (MountTable.read().entries().stream().noneMatch(entry -> entry.isBindOf(node))) {
+      PageCache.reset(loop.node());
       ChildProcess.run(LIMIT, List.of("losetup", "-d", loop.node().toString()));
     }
   }

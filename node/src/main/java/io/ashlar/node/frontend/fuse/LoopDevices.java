@@ -3,6 +3,7 @@ package io.ashlar.node.frontend.fuse;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ashlar.guard.RareLog;
 import io.ashlar.node.mount.ChildProcess;
+import io.ashlar.node.mount.internal.PageCache;
 import io.ashlar.sys.DeviceNodes;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -188,6 +189,7 @@ final class LoopDevices {
 
   /** Unbinds it; a device that is open is unbound when the last one closes it. */
   static void release(int index) throws IOException {
+    PageCache.reset(Path.of("/dev/loop" + index));
     ChildProcess.require(LIMIT, List.of("losetup", "-d", "/dev/loop" + index));
   }
 

@@ -144,6 +144,10 @@ final class DiskWatch {
     }
   }
 
+  boolean isInMemory() {
+    return inMemory;
+  }
+
   DiskTiming timing() {
     return sampled.toBuilder()
         .setRequests(latency.count())

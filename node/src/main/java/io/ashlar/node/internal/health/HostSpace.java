@@ -15,7 +15,7 @@ import java.util.function.Function;
  */
 public final class HostSpace {
   /** The kubelet's default eviction threshold for the file system of the images. */
-  static final int EVICTION_PERCENT = 15;
+  public static final int EVICTION_PERCENT = 15;
 
   record Figures(long freeBytes, long totalBytes) {}
 
@@ -62,11 +62,14 @@ public final class HostSpace {
     return Optional.empty();
   }
 
-  /** Whether the disk is a pool file on a tmpfs. Test clusters turn this off. */
+  /** Test clusters accept pool files on a tmpfs. */
+  public static boolean allowsPoolInMemory() {
+    return Boolean.parseBoolean(System.getenv("ASHLAR_ALLOW_POOL_IN_MEMORY"));
+  }
+
+  /** Whether the disk is a pool file on a tmpfs that is not allowed. */
   boolean isInMemory(Path disk) {
-    return !Boolean.parseBoolean(System.getenv("ASHLAR_ALLOW_POOL_IN_MEMORY"))
-        && Files.isRegularFile(disk)
-        && MemoryFileSystems.contain(disk);
+    return !allowsPoolInMemory() && Files.isRegularFile(disk) && MemoryFileSystems.contain(disk);
   }
 
   static String describe(HostShortage shortage) {

@@ -134,6 +134,9 @@ public final class ProgressMonitor implements HeartbeatListener {
         .limit(REPORTS_MAX)
         .map(ProgressMonitor::report)
         .forEach(request::addDependencies);
+    disks.values().stream()
+        .filter(DiskWatch::isInMemory)
+        .forEach(it -> request.addPoolsInMemory(it.pool));
     return _ -> {};
   }
 

@@ -36,7 +36,7 @@ public final class ReadOnlyLoops {
       ChildProcess.Result result = ChildProcess.run(TIMEOUT, command);
       if (result.isOk()) {
         String readAhead = Files.readString(sysfs(device).resolve("bdi/read_ahead_kb"));
-        PageCache.tune(node, Integer.parseInt(readAhead.strip()) << 10);
+        PageCache.tune(node, Integer.parseInt(readAhead.strip()) << 10, PageCache.DirtyLimit.LOOSE);
         return;
       }
       boolean takenByAnother = !backingFile(node).isEmpty() && !isOn(node, device);
@@ -60,6 +60,7 @@ public final class ReadOnlyLoops {
   /** An open loop device is released with its last close. */
   public static void release(Path node, Path device) throws IOException {
     if (isOn(node, device) || backingFile(node).endsWith("/" + device.getFileName() + DELETED)) {
+      PageCache.reset(node);
       ChildProcess.require(TIMEOUT, List.of("losetup", "-d", inDev(node)));
     }
   }

@@ -18,10 +18,10 @@ import io.ashlar.net.DataLoop;
 import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.node.pool.NodeDisks;
+import io.ashlar.node.pool.TestDiskSettings;
 import io.ashlar.node.pool.internal.DiskClasses;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreFormat;
-import io.ashlar.store.StoreOptions;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -246,7 +246,7 @@ final class PoolAdopterTest {
   }
 
   private DiskSettings settings() {
-    return new DiskSettings(List.of(one, two), Optional.empty(), BYTES, StoreOptions.DEFAULT);
+    return TestDiskSettings.of(List.of(one, two), Optional.empty(), BYTES);
   }
 
   private Handover handover(String cluster) {

@@ -8,11 +8,11 @@ import io.ashlar.net.DataLoop;
 import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.node.pool.NodeDisks;
+import io.ashlar.node.pool.TestDiskSettings;
 import io.ashlar.node.pool.internal.AttachedClaim;
 import io.ashlar.node.pool.internal.DiskClasses;
 import io.ashlar.node.pool.internal.DiskRouter;
 import io.ashlar.store.StoreFormat;
-import io.ashlar.store.StoreOptions;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -44,8 +44,7 @@ final class RandomFillTest {
   @BeforeEach
   void startWithoutDisks() throws Exception {
     DiskSettings settings =
-        new DiskSettings(
-            List.of(), Optional.of(Pattern.compile("no-device")), BYTES, StoreOptions.DEFAULT);
+        TestDiskSettings.of(List.of(), Optional.of(Pattern.compile("no-device")), BYTES);
     pool =
         new DiskOpening(
                 folder,

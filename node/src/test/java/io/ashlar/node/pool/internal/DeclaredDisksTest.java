@@ -11,8 +11,8 @@ import io.ashlar.node.pool.DiskChanges;
 import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.node.pool.NodeDisks;
+import io.ashlar.node.pool.TestDiskSettings;
 import io.ashlar.store.StoreFormat;
-import io.ashlar.store.StoreOptions;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -144,8 +144,7 @@ final class DeclaredDisksTest {
   }
 
   private DiskSettings settings(String node) {
-    return new DiskSettings(
-        List.of(folder.resolve(node + ".disk")), Optional.empty(), BYTES, StoreOptions.DEFAULT);
+    return TestDiskSettings.of(List.of(folder.resolve(node + ".disk")), Optional.empty(), BYTES);
   }
 
   private void start(String node) throws Exception {

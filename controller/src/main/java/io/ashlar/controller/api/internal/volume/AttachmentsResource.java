@@ -11,6 +11,7 @@ import io.ashlar.controller.internal.attachment.AttachmentService;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Share;
+import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.state.VolumeUse;
@@ -50,7 +51,8 @@ public final class AttachmentsResource implements Resource {
 
   private void attach(Context exchange) {
     Wanted wanted = Json.read(exchange, Wanted.class);
-    VolumeRecord volume = unclaimed(exchange);
+    VolumeRecord volume = require(exchange);
+    requireUnclaimed(volume);
     NodeId node = new NodeId(exchange.pathParam("node"));
     // The service would fence an unreachable holder unasked. Here that takes an explicit detach.
     Optional<NodeId> holder = VolumeSummary.of(volume).node().filter(it -> !it.equals(node));
@@ -87,7 +89,12 @@ public final class AttachmentsResource implements Resource {
 
   private void detach(Context exchange) {
     Requests.requireOnly(exchange, Set.of("force", "unmounted"));
-    VolumeRecord volume = unclaimed(exchange);
+    boolean force = Requests.query(exchange, "force").equals(Optional.of("true"));
+    VolumeRecord volume = require(exchange);
+    // Kubernetes cannot end a pod whose writes wait for space, and so cannot delete its claim.
+    if (!force || !context.cluster().health().of(volume).has(VolumeFault.Kind.OUT_OF_SPACE)) {
+      requireUnclaimed(volume);
+    }
     NodeId node = new NodeId(exchange.pathParam("node"));
     Exclusion.require(volume, Exclusion.Request.DETACH);
     boolean inUse =
@@ -101,7 +108,6 @@ public final class AttachmentsResource implements Resource {
                         .coordinator()
                         .filter(it -> it.node().equals(node))
                         .isPresent();
-    boolean force = Requests.query(exchange, "force").equals(Optional.of("true"));
     boolean unmounted = Requests.query(exchange, "unmounted").equals(Optional.of("true"));
     AuditLog.noteName(exchange, "force", Boolean.toString(force));
     if (inUse && !force && !unmounted) {
@@ -122,16 +128,19 @@ public final class AttachmentsResource implements Resource {
     exchange.status(204);
   }
 
-  private VolumeRecord unclaimed(Context exchange) {
-    VolumeLookup lookup = context.lookup();
-    VolumeRecord volume = lookup.require(exchange.pathParam("volume")).value();
+  private VolumeRecord require(Context exchange) {
+    VolumeRecord volume = context.lookup().require(exchange.pathParam("volume")).value();
     AuditLog.noteVolume(exchange, volume.id().value());
+    return volume;
+  }
+
+  private void requireUnclaimed(VolumeRecord volume) {
+    VolumeLookup lookup = context.lookup();
     if (lookup.isManagedByKubernetes(volume)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "Kubernetes manages the attachment of claim %s; start or stop its pod instead",
           lookup.displayName(volume));
     }
-    return volume;
   }
 }

@@ -19,7 +19,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "detach",
     mixinStandardHelpOptions = true,
-    description = "Revokes a node's access to a volume, outside Kubernetes.")
+    description =
+        "Revokes a node's access to a volume. On Kubernetes, only with --force, to give up writes"
+            + " that wait for space.")
 final class VolumeDetach extends Verb {
   @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name, id or NAMESPACE/CLAIM.")
   private String volume;
