@@ -18,6 +18,11 @@ public interface BackupEnvironment {
   /** The volumes of the claims that match; an empty namespace means all. */
   List<VolumeId> claimedVolumes(String namespace, String selector);
 
+  /** For each pod of the namespace that has not ended, the names of its claims. */
+  default List<List<String>> claimsByPod(String namespace) {
+    return List.of();
+  }
+
   /** Describes a claim as its class would provision it. Creates nothing. */
   default ClaimClass claimClass(ClaimClass.Request request) {
     throw new RefusedException(

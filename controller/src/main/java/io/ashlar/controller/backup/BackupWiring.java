@@ -29,6 +29,7 @@ import io.ashlar.controller.internal.schedule.Hooks;
 import io.ashlar.controller.internal.schedule.PointHolds;
 import io.ashlar.controller.internal.schedule.RepeatedSnapshots;
 import io.ashlar.controller.internal.schedule.RetentionPlan;
+import io.ashlar.controller.internal.schedule.RunGroups;
 import io.ashlar.controller.internal.schedule.ScheduleExpiry;
 import io.ashlar.controller.internal.schedule.ScheduleRunner;
 import io.ashlar.controller.internal.standby.FinalBackups;
@@ -302,6 +303,7 @@ record BackupWiring(BackupContext context) {
             new Backups(context),
             new Targets(context)),
         new HookLanes(context.cluster().platform(), leads),
+        new RunGroups(context.environment()),
         mirrorMembers());
   }
 

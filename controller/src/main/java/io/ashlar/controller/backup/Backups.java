@@ -106,15 +106,19 @@ public record Backups(BackupContext context) {
     List<String> members = members(request);
     List<BackupRecord> created = new ArrayList<>();
     for (VolumeRecord volume : volumes) {
-      // Random, so that a reused name never finds an old snapshot.
-      String group =
-          created.isEmpty()
-              ? BackupRecord.SNAPSHOT_PREFIX + context.cluster().randomId()
-              : created.getFirst().manifest().group();
+
+      String group = created.isEmpty() ? newGroup() : created.getFirst().manifest().group();
       created.add(
           create(request, volume, draft(request, volume, group, role).withMembers(members)));
     }
     return created;
+  }
+
+  /**
+   * A name for the snapshots of one instant. Random, so that a reused name never finds old ones.
+   */
+  public String newGroup() {
+    return BackupRecord.SNAPSHOT_PREFIX + context.cluster().randomId();
   }
 
   private List<String> members(Request request) {

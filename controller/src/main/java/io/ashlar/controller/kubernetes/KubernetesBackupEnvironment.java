@@ -8,6 +8,7 @@ import io.ashlar.controller.backup.internal.HookPods;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.model.VolumeId;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
@@ -77,6 +78,28 @@ record KubernetesBackupEnvironment(
           failed.getCode() == 400 ? Kind.INVALID : Kind.UNREACHABLE,
           "cannot list claims: %s",
           failed.getMessage());
+    }
+  }
+
+  @Override
+  public List<List<String>> claimsByPod(String namespace) {
+    try {
+      // From the API server's cache, since schedules may ask every minute.
+      return client
+          .pods()
+          .inNamespace(namespace)
+          .list(new ListOptionsBuilder().withResourceVersion("0").build())
+          .getItems()
+          .stream()
+          .filter(pod -> !Pods.hasTerminated(pod))
+          .map(
+              pod ->
+                  pod.getSpec().getVolumes().stream()
+                      .flatMap(it -> Pods.claimName(pod, it).stream())
+                      .toList())
+          .toList();
+    } catch (KubernetesClientException failed) {
+      throw new RefusedException(Kind.UNREACHABLE, "cannot list pods: %s", failed.getMessage());
     }
   }
 

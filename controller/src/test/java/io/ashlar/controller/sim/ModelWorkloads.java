@@ -37,6 +37,9 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
   final List<Pod> pods = new ArrayList<>();
   final List<Migration> migrations = new ArrayList<>();
 
+  /** The claims of further pods, which the test itself runs. */
+  final List<List<String>> sharedPods = new ArrayList<>();
+
   /** By claim. Other volumes have no PersistentVolume. */
   final Map<String, VolumeId> bound = new TreeMap<>();
 
@@ -438,6 +441,11 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
         .filter(it -> selector.isEmpty() || !unlabelled.contains(it))
         .map(bound::get)
         .toList();
+  }
+
+  @Override
+  public List<List<String>> claimsByPod(String namespace) {
+    return Stream.concat(pods.stream().map(it -> it.claims), sharedPods.stream()).toList();
   }
 
   @Override

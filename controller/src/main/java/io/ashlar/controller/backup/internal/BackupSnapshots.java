@@ -98,7 +98,9 @@ public final class BackupSnapshots {
       if (volumeIds.size() == 1) {
         snapshotService.create(volumeIds.getFirst(), name, deadlines.get());
       } else {
-        groupSnapshots.create(name, volumeIds, deadlines.get());
+        // The groups of one run share its name.
+        groupSnapshots.create(
+            name, volumeIds, it -> volumeIds.contains(it.id().value()), deadlines.get());
       }
     } finally {
       taking.release();

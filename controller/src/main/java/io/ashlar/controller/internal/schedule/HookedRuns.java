@@ -12,10 +12,12 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.internal.Exclusion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Takes a schedule's snapshots and backups, between their pods' hooks if they have any. With hooks,
@@ -29,8 +31,14 @@ public record HookedRuns(
     BackupSnapshots snapshots,
     Backups backups,
     Targets targets) {
-  boolean hasBegun(String name) {
-    return hooks.begun(name).isPresent();
+
+  /** The groups of one run share its name, but each has its own hooks. */
+  private static String hooksName(String name, List<VolumeRecord> volumes) {
+    return volumes.size() == 1 ? name : name + "@" + volumes.getFirst().id();
+  }
+
+  boolean hasBegun(String name, List<VolumeRecord> volumes) {
+    return hooks.begun(hooksName(name, volumes)).isPresent();
   }
 
   Optional<BooleanSupplier> snapshot(String name, List<VolumeRecord> volumes, Duration interval) {
@@ -42,7 +50,9 @@ public record HookedRuns(
                             it, volumes.size() == 1 ? name : name + "@" + it.id(), false)
                         .isPresent());
     Optional<Hooks.Run> run =
-        hooks.begun(name).or(() -> taken ? Optional.empty() : hooks.of(volumes, interval));
+        hooks
+            .begun(hooksName(name, volumes))
+            .or(() -> taken ? Optional.empty() : hooks.of(volumes, interval));
     if (run.isEmpty()) {
       take(name, volumes);
     }
@@ -50,36 +60,56 @@ public record HookedRuns(
   }
 
   private boolean snapshotBetweenHooks(Hooks.Run run, String name, List<VolumeRecord> volumes) {
-    if (!run.begin(name) || !takeAndEnd(run, name, volumes)) {
+    if (!run.begin(hooksName(name, volumes)) || !takeAndEnd(run, name, volumes)) {
       return false;
     }
     report(run);
     return true;
   }
 
-  Optional<BooleanSupplier> backUp(Backups.Request request, Duration interval) {
+  /**
+   * @param divisible whether the volumes are taken singly if their group fails. Its snapshots then
+   *     precede its records, so that no backup waits for another's volume.
+   */
+  Optional<BooleanSupplier> backUp(Backups.Request request, boolean divisible, Duration interval) {
     List<VolumeRecord> volumes = request.volumes();
-    Optional<Hooks.Run> found = hooks.begun(request.name()).or(() -> hooks.of(volumes, interval));
-    if (found.isEmpty()) {
+    Optional<Hooks.Run> found =
+        hooks.begun(hooksName(request.name(), volumes)).or(() -> hooks.of(volumes, interval));
+    if (found.isEmpty() && divisible && recorded(request) == 0) {
+      volumes.forEach(it -> Exclusion.require(it, Exclusion.Request.BACKUP));
+      targets.requireWritable(request.target());
+      String group = backups.newGroup();
+      snapshots.reserve(group);
+      try {
+        take(group, volumes);
+        record(request, group, _ -> "");
+      } finally {
+        snapshots.unreserve(group);
+      }
+    } else if (found.isEmpty()) {
       backups.create(request);
     }
     return found.map(it -> () -> backUpBetweenHooks(it, request));
   }
 
+  private long recorded(Backups.Request request) {
+    List<VolumeRecord> volumes = request.volumes();
+    return volumes.stream()
+        .map(it -> volumes.size() == 1 ? request.name() : Backups.nameFor(request.name(), it))
+        .filter(it -> catalog.backups.get(VolumeKeys.ofName(it)).isPresent())
+        .count();
+  }
+
   private boolean backUpBetweenHooks(Hooks.Run run, Backups.Request request) {
     List<VolumeRecord> volumes = request.volumes();
-    long recorded =
-        volumes.stream()
-            .map(it -> volumes.size() == 1 ? request.name() : Backups.nameFor(request.name(), it))
-            .filter(it -> catalog.backups.get(VolumeKeys.ofName(it)).isPresent())
-            .count();
+    long recorded = recorded(request);
     if (recorded < volumes.size()) {
-      if (recorded > 0 && !hasBegun(request.name())) {
+      if (recorded > 0 && !hasBegun(request.name(), volumes)) {
         throw new RefusedException(
             Kind.WRONG_STATE, "the run was interrupted, and its group is incomplete");
       }
       targets.requireWritable(request.target());
-      if (!run.begin(request.name()) || !takeAndRecord(run, request)) {
+      if (!run.begin(hooksName(request.name(), volumes)) || !takeAndRecord(run, request)) {
         return false;
       }
     }
@@ -94,15 +124,20 @@ public record HookedRuns(
     if (!takeAndEnd(run, group, request.volumes())) {
       return false;
     }
+    record(request, group, run::failureFor);
+    snapshots.unreserve(group);
+    return true;
+  }
+
+  private void record(
+      Backups.Request request, String group, Function<VolumeRecord, String> hookFailure) {
     List<VolumeRecord> taken =
         request.volumes().stream().map(it -> records.require(it.id().value()).value()).toList();
     backups.createTaken(
         new Backups.Request(
             request.name(), request.target(), taken, request.schedule(), request.options()),
         group,
-        run::failureFor);
-    snapshots.unreserve(group);
-    return true;
+        hookFailure);
   }
 
   private boolean takeAndEnd(Hooks.Run run, String name, List<VolumeRecord> volumes) {

@@ -36,11 +36,13 @@ public final class RepeatedSnapshots {
     this.deadlines = deadlines;
   }
 
-  /** The first of equal ones stays. */
+  /** The first of equal ones stays, and so does one that its group needs. */
   List<VolumeSnapshot> without(VolumeRecord volume, List<VolumeSnapshot> newestFirst) {
     List<VolumeSnapshot> distinct = new ArrayList<>();
     for (VolumeSnapshot snapshot : newestFirst.reversed()) {
-      if (distinct.isEmpty() || !repeats(volume, distinct.getLast(), snapshot)) {
+      if (distinct.isEmpty()
+          || snapshot.isOfGroup()
+          || !repeats(volume, distinct.getLast(), snapshot)) {
         distinct.add(snapshot);
       }
     }

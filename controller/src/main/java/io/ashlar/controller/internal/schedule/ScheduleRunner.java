@@ -22,14 +22,19 @@ import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.model.Membership;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,16 +42,22 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs schedules and applies their retention. A run is named after the time it was due, so
- * repeating it after a crash creates nothing twice. Missed runs collapse into one.
+ * repeating it after a crash creates nothing twice. Missed runs collapse into one, which is named
+ * after its start.
  */
 public final class ScheduleRunner {
 
   private static final String NO_VOLUME = "it selects no volume";
   private static final String UNKNOWN_VOLUME = "no such volume: ";
   private static final Duration RETRY_WINDOW = Duration.ofMinutes(5);
+  private static final Duration LATE = Duration.ofMinutes(1);
+
+  /** How long a pod's volumes are tried as a group before they are taken singly. */
+  private static final Duration GROUP_PATIENCE = Duration.ofSeconds(30);
 
   /** Retention is applied at every run, and this often in between. */
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
@@ -62,6 +73,7 @@ public final class ScheduleRunner {
   private final Schedules schedules;
   private final HookedRuns runs;
   private final HookLanes lanes;
+  private final RunGroups groups;
   private final MirrorMembers mirrorMembers;
   private final Map<String, OpenRun> open = new ConcurrentHashMap<>();
   private final Map<String, ExtraRun> extraRuns = new ConcurrentHashMap<>();
@@ -79,6 +91,7 @@ public final class ScheduleRunner {
       Schedules schedules,
       HookedRuns runs,
       HookLanes lanes,
+      RunGroups groups,
       MirrorMembers mirrorMembers) {
     this.cluster = cluster;
     this.catalog = catalog;
@@ -88,6 +101,7 @@ public final class ScheduleRunner {
     this.schedules = schedules;
     this.runs = runs;
     this.lanes = lanes;
+    this.groups = groups;
     this.mirrorMembers = mirrorMembers;
   }
 
@@ -211,26 +225,30 @@ public final class ScheduleRunner {
     }
     List<String> problems = new ArrayList<>();
     Schedules.unknown(spec, matching).forEach(it -> problems.add(UNKNOWN_VOLUME + it));
-    OpenRun run =
-        open.compute(
-            name,
-            (_, old) ->
-                old != null && old.due == due && old.spec.equals(spec) && old.startedMillis <= now
-                    ? old
-                    : new OpenRun(name, spec, due, now));
+    OpenRun run = open.get(name);
+    if (run == null || run.due != due || !run.spec.equals(spec) || run.startedMillis > now) {
+      run = new OpenRun(name, spec, due, now, volumes);
+      open.put(name, run);
+    }
     List<String> waiting = new ArrayList<>();
     boolean retry = false;
-    for (List<VolumeRecord> group :
-        spec.group() ? List.of(volumes) : volumes.stream().map(List::of).toList()) {
+    Deque<List<VolumeRecord>> work = run.divide(volumes);
+    while (!work.isEmpty()) {
+      List<VolumeRecord> group = work.remove();
       try {
         if (!run.advance(group)) {
           waiting.add(group.getFirst().spec().name() + ": its hooks are still running");
         }
       } catch (RefusedException refused) {
-        problems.add(group.getFirst().spec().name() + ": " + refused.getMessage());
-        retry |= Movers.isTransient(refused);
+        if (run.dissolve(group, refused, now)) {
+          group.forEach(it -> work.add(List.of(it)));
+        } else {
+          problems.add(group.getFirst().spec().name() + ": " + refused.getMessage());
+          retry |= Movers.isTransient(refused);
+        }
       }
     }
+    problems.addAll(0, run.dissolved);
     // The run stays due meanwhile, so that the next leader would repeat it.
     if (!waiting.isEmpty() && now < run.nextMillis()) {
       return schedule;
@@ -238,11 +256,34 @@ public final class ScheduleRunner {
     problems.addAll(waiting);
     ScheduleRecord next =
         schedule.withMessage(problems.stream().limit(3).collect(Collectors.joining("; ")));
-    if (retry && now < Math.min(spec.times().nextMillis(due), due + RETRY_WINDOW.toMillis())) {
+    if (retry && now < run.lastRetryMillis()) {
       return next;
     }
     open.remove(name);
     return next.ran(waiting.isEmpty() && run.hooked.isEmpty() ? now : run.startedMillis);
+  }
+
+  /** The names of the snapshots or backups that a schedule has made of a volume. */
+  private Stream<String> pointsOf(String schedule, ScheduleSpec spec, VolumeRecord volume) {
+    return spec.target().isEmpty()
+        ? RunNames.snapshotsOf(schedule, cluster.cachedVolume(volume.id().value()).orElse(volume))
+            .map(VolumeSnapshot::name)
+        : catalog.ofVolume(volume.id().value(), spec.target()).map(it -> it.manifest().name());
+  }
+
+  /** A late run is named after its start, unless it completes one that has begun. */
+  private long stampOf(
+      String schedule, ScheduleSpec spec, long due, long now, List<VolumeRecord> volumes) {
+    if (now - due <= LATE.toMillis()) {
+      return due;
+    }
+    return volumes.stream()
+        .flatMap(it -> pointsOf(schedule, spec, it))
+        .flatMap(it -> RunNames.due(schedule, it).stream())
+        .mapToLong(Instant::toEpochMilli)
+        .filter(it -> it >= due / 1000 * 1000 && it <= now)
+        .max()
+        .orElse(now);
   }
 
   /** The progress of a run that is due. Losing it costs only repeated, idempotent requests. */
@@ -254,11 +295,86 @@ public final class ScheduleRunner {
     final Set<String> taken = new HashSet<>();
     final Map<String, HookLanes.Lane> hooked = new HashMap<>();
 
-    OpenRun(String schedule, ScheduleSpec spec, long due, long startedMillis) {
+    /** The time in the names of its snapshots or backups. */
+    final long stamp;
+
+    /** For each volume that is taken with others, the first of them. */
+    final Map<VolumeId, VolumeId> leaders = new HashMap<>();
+
+    /** Why groups were taken singly. */
+    final List<String> dissolved = new ArrayList<>();
+
+    OpenRun(
+        String schedule,
+        ScheduleSpec spec,
+        long due,
+        long startedMillis,
+        List<VolumeRecord> volumes) {
       this.schedule = schedule;
       this.spec = spec;
       this.due = due;
       this.startedMillis = startedMillis;
+      stamp = stampOf(schedule, spec, due, startedMillis, volumes);
+      if (!spec.group()) {
+        for (List<VolumeId> group :
+            groups.of(volumes.stream().filter(it -> !isTakenAlone(it)).toList())) {
+          group.forEach(it -> leaders.put(it, group.getFirst()));
+        }
+      }
+    }
+
+    /** By an earlier attempt at this run. */
+    private boolean isTakenAlone(VolumeRecord volume) {
+      String name = Backups.nameFor(RunNames.of(schedule, stamp), volume);
+      return spec.target().isEmpty()
+          ? pointsOf(schedule, spec, volume).anyMatch(name::equals)
+          : catalog
+              .ofVolume(volume.id().value(), spec.target())
+              .anyMatch(it -> it.manifest().name().equals(name) && it.manifest().groupSize() == 1);
+    }
+
+    private boolean hasPoint(VolumeRecord volume) {
+      String run = RunNames.of(schedule, stamp);
+      return pointsOf(schedule, spec, volume).anyMatch(it -> it.startsWith(run));
+    }
+
+    Deque<List<VolumeRecord>> divide(List<VolumeRecord> volumes) {
+      Map<Object, List<VolumeRecord>> parts = new LinkedHashMap<>();
+      for (VolumeRecord volume : volumes) {
+        parts
+            .computeIfAbsent(
+                spec.group() ? schedule : leaders.getOrDefault(volume.id(), volume.id()),
+                _ -> new ArrayList<>())
+            .add(volume);
+      }
+      parts.values().forEach(it -> it.sort(Comparator.comparing(VolumeRecord::id)));
+      return new ArrayDeque<>(parts.values());
+    }
+
+    /** Whether the volumes of a group that has failed are taken singly from now on. */
+    boolean dissolve(List<VolumeRecord> group, RefusedException refused, long now) {
+      boolean patient =
+          Movers.isTransient(refused)
+              && now - startedMillis < GROUP_PATIENCE.toMillis()
+              && now < (startedMillis + lastRetryMillis()) / 2;
+      // A hook's failure is reported after the group has been taken.
+      if (spec.group() || group.size() == 1 || patient || group.stream().allMatch(this::hasPoint)) {
+        return false;
+      }
+      group.forEach(it -> leaders.remove(it.id()));
+      dissolved.add(
+          "%s were taken singly, not at one instant: %s"
+              .formatted(
+                  group.stream()
+                      .limit(3)
+                      .map(it -> it.spec().name())
+                      .collect(Collectors.joining(", ", "", group.size() > 3 ? " and others" : "")),
+                  refused.getMessage()));
+      return true;
+    }
+
+    long lastRetryMillis() {
+      return Math.min(spec.times().nextMillis(stamp), stamp + RETRY_WINDOW.toMillis());
     }
 
     long nextMillis() {
@@ -267,14 +383,21 @@ public final class ScheduleRunner {
 
     /** False while the volumes' hooks run, also those of an earlier run. */
     boolean advance(List<VolumeRecord> volumes) {
-      String key = spec.group() ? schedule : schedule + "/" + volumes.getFirst().id();
+      String key =
+          spec.group() ? schedule : schedule + "/" + volumes.getFirst().id() + "/" + volumes.size();
       if (lanes.isRunning(key)) {
         return false;
       }
       if (hooked.containsKey(key)) {
         requireSuccess(key);
       } else if (!taken.contains(key)) {
-        Optional<BooleanSupplier> work = take(schedule, spec, due, volumes);
+        if (!spec.group()
+            && volumes.size() == 1
+            && !isTakenAlone(volumes.getFirst())
+            && hasPoint(volumes.getFirst())) {
+          return true; // with a group that has dissolved since
+        }
+        Optional<BooleanSupplier> work = take(schedule, spec, stamp, volumes);
         if (work.isPresent()) {
           // A group may span namespaces, so it waits for the slots of none.
           String namespace = spec.group() ? "/" + key : Hooks.namespaceOf(volumes.getFirst());
@@ -316,18 +439,22 @@ public final class ScheduleRunner {
     String name = volumes.size() == 1 ? Backups.nameFor(run, volumes.getFirst()) : run;
     if (spec.target().isEmpty()) {
       volumes.forEach(Counters::requireBackgroundWork);
-      if (volumes.size() == 1 && !runs.hasBegun(name)) {
-        VolumeRecord volume = volumes.getFirst();
-        requireNoPendingSnapshot(volume, schedule, name);
+      if (!spec.group() && !runs.hasBegun(name, volumes)) {
+        volumes.forEach(it -> requireNoPendingSnapshot(it, schedule, name));
         if (spec.skipUnchanged().isPresent()) {
-          if (isUnchanged(schedule, volume)) {
+          if (volumes.stream().allMatch(it -> isUnchanged(schedule, it))) {
             return Optional.empty();
           }
-          // A retried run may have taken its snapshot before the last writes.
-          Detached.of(volume, name)
-              .filter(_ -> SnapshotChanges.taken(volume, name, false).isEmpty())
-              .ifPresent(it -> detached.put(List.of(schedule, volume.id().value()), it));
+          for (VolumeRecord volume : volumes) {
+            String own = volumes.size() == 1 ? name : SnapshotTerms.memberName(name, volume.id());
+            // A retried run may have taken its snapshot before the last writes.
+            Detached.of(volume, own)
+                .filter(_ -> SnapshotChanges.taken(volume, own, false).isEmpty())
+                .ifPresent(it -> detached.put(List.of(schedule, volume.id().value()), it));
+          }
         }
+      } else if (volumes.size() == 1 && !runs.hasBegun(name, volumes)) {
+        requireNoPendingSnapshot(volumes.getFirst(), schedule, name);
       }
       return runs.snapshot(name, volumes, interval);
     } else if (volumes.stream()
@@ -339,6 +466,7 @@ public final class ScheduleRunner {
     } else {
       return runs.backUp(
           new Backups.Request(name, spec.target(), volumes, schedule, BackupRecord.Options.DEFAULT),
+          !spec.group() && volumes.size() > 1,
           interval);
     }
   }

@@ -46,7 +46,9 @@ final class ScheduleOptions {
           "Select a volume by name, id or NAMESPACE/CLAIM, or by a prefix and *. Repeatable.")
   private List<String> volumes;
 
-  @Option(names = "--group", description = "Take all selected volumes at one instant.")
+  @Option(
+      names = "--group",
+      description = "Take all selected volumes at one instant. Default: those of each pod.")
   private Boolean group;
 
   @Option(
