@@ -52,6 +52,12 @@ spec:
 
         replicas[value] {
           value := values("replicas")[_]
+          value != "auto"
+        }
+
+        # auto, which is the default, guarantees only two copies.
+        replicas["1"] {
+          values("replicas")["auto"]
         }
 
         replicas["1"] {

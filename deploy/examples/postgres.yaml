@@ -6,8 +6,6 @@ metadata:
   name: ashlar-xfs
 provisioner: csi.ashlar.io
 parameters:
-  # Copies besides the first.
-  ashlar.io/replicas: "1"
   # An append with fsync takes fewer network round trips than on ext4.
   csi.storage.k8s.io/fstype: xfs
 volumeBindingMode: WaitForFirstConsumer

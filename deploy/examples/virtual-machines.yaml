@@ -10,7 +10,6 @@ provisioner: csi.ashlar.io
 volumeBindingMode: WaitForFirstConsumer
 allowVolumeExpansion: true
 parameters:
-  ashlar.io/replicas: "1" # besides the first
   ashlar.io/sector-size: "512"
   ashlar.io/automatic-data-locality: "true" # a replica follows the machine, unless its disk is linked
   ashlar.io/clone-mode: linked # a clone of an image stores only its changes

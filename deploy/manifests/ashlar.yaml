@@ -1,12 +1,12 @@
-# Ashlar without helm:  kubectl apply --server-side -f deploy/manifests/ashlar.yaml
+# Ashlar without Helm:  kubectl apply --server-side -f deploy/manifests/ashlar.yaml -f deploy/manifests/guards.yaml
 #
 # Made by deploy/manifests/generate from the chart (deploy/helm/ashlar) with its defaults; not to be edited by hand: the
 # chart's values.yaml says what can be chosen, and `helm template ashlar deploy/helm/ashlar --namespace ashlar
 # --include-crds --set ...` gives another one. Applying it again is an update.
 #
-# To uninstall:  kubectl delete -f deploy/manifests/ashlar.yaml -l app.kubernetes.io/name=ashlar
-# The label keeps the kinds of records, as `helm uninstall` does. Without it all records go, and nobody knows any more
-# which data on the nodes' disks is which volume's; and the namespace goes, with the cluster key of encrypted volumes.
+# To uninstall, stop the pods that use volumes, and run:
+#   kubectl delete -f deploy/manifests/ashlar.yaml -l app.kubernetes.io/name=ashlar
+# The label keeps the records and the namespace with the cluster key, as `helm uninstall` does.
 # Back that key up after installing: see docs/guides/encryption.md.
 #
 # The order matters: the namespace, the kinds of records, and the controllers' Service before the nodes, which are told
@@ -1146,7 +1146,6 @@ metadata:
     ashlar.io/default-class: auto
 provisioner: csi.ashlar.io
 parameters:
-  ashlar.io/replicas: "1"
   csi.storage.k8s.io/fstype: ext4
 reclaimPolicy: Delete
 volumeBindingMode: WaitForFirstConsumer
@@ -2112,7 +2111,6 @@ spec:
             - --node-id=$(NODE_NAME)
             - --state-dir=/var/lib/ashlar/node
             - --disk=/var/lib/ashlar/disk
-            - --disk-size=10G
             - --controller=$(ASHLAR_CONTROLLER_SERVICE_HOST):7431
             - --tls-ca=/var/run/secrets/ashlar.io/ca.crt
             - --tls-token=/var/run/secrets/ashlar.io/token
@@ -2310,14 +2308,18 @@ spec:
           startupProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 2
+            timeoutSeconds: 15
             failureThreshold: 150
           livenessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 10
+            # A controller that is short of CPU is slow to respond, and a restart would need ten CPU seconds more.
+            timeoutSeconds: 15
             failureThreshold: 6
           readinessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 3
+            timeoutSeconds: 5
           resources:
             limits:
               memory: 512Mi
@@ -2447,6 +2449,8 @@ webhooks:
       service: {name: ashlar-pod-placement, namespace: ashlar, path: /mutate-pods}
     rules:
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods], scope: Namespaced}
+      # A controller's dry run of this shows whether the API server reaches the webhook, and needs no right to create pods.
+      - {apiGroups: [ashlar.io], apiVersions: ["*"], operations: [CREATE], resources: [ashlarcontrollers], scope: Cluster}
     # No namespaceSelector: AKS rewrites that field, which then conflicts with a server-side apply.
     objectSelector:
       matchExpressions:
@@ -2454,6 +2458,7 @@ webhooks:
     matchConditions:
       - name: unscheduled-with-a-claim
         expression: >-
+          request.resource.group == "ashlar.io" ? request.dryRun :
           !has(object.spec.nodeName) && has(object.spec.volumes) &&
           object.spec.volumes.exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))
 ---
@@ -2895,39 +2900,6 @@ spec:
     - expression: 'object.?webhooks.orValue([]).all(w, oldObject.webhooks.exists(old, w.?rules == old.?rules && w.?matchConditions == old.?matchConditions && w.failurePolicy == old.failurePolicy && w.?namespaceSelector == old.?namespaceSelector && w.?objectSelector == old.?objectSelector && w.clientConfig.?service == old.clientConfig.?service))'
       message: the Ashlar controller may not widen or redirect its webhooks
 ---
-# Source: ashlar/templates/crd-protection.yaml
-# Deleting a definition deletes its records. The policy outlives the release, as the records do, and applies only while a
-# volume exists: volumes are its parameters.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: ashlar-definitions.ashlar.ashlar
-  labels:
-    app.kubernetes.io/name: ashlar
-    app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.9.0
-    ashlar.io/supported-feature-level: "9"
-  annotations: {helm.sh/resource-policy: keep}
-spec:
-  # It cannot be evaluated once the definition of volumes is gone.
-  failurePolicy: Ignore
-  paramKind: {apiVersion: ashlar.io/v1alpha1, kind: AshlarVolume}
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [apiextensions.k8s.io]
-        apiVersions: ["*"]
-        operations: [DELETE]
-        resources: [customresourcedefinitions]
-  matchConditions:
-    - name: ashlar
-      expression: oldObject.spec.group == "ashlar.io"
-  validations:
-    - expression: oldObject.metadata.?annotations[?"ashlar.io/allow-deletion"].orValue("") == "true"
-      message: >-
-        Ashlar volumes exist, and this definition holds their metadata. Delete the volumes first, or annotate the
-        definition with ashlar.io/allow-deletion=true
-      reason: Forbidden
----
 # Source: ashlar/templates/declared-resources.yaml
 # Only admission knows who creates an operation. This asks for the rights that the API asks for; the spec is immutable.
 apiVersion: admissionregistration.k8s.io/v1
@@ -3028,8 +3000,133 @@ spec:
             !has(c.securityContext.capabilities.add)))
       message: a drain guard has no privileges, volumes or credentials
 ---
+# Source: ashlar/templates/guards.yaml
+# Guards what Ashlar's volumes depend on, and outlives the release as they do. Every AshlarVolume is a parameter, so
+# the policy applies only while one exists that is not annotated.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-definitions.ashlar.ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
+    app.kubernetes.io/component: guard
+  annotations:
+    ashlar.io/namespace: "ashlar"
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  # It cannot be evaluated once the parameter's definition is gone.
+  failurePolicy: Ignore
+  paramKind: {apiVersion: ashlar.io/v1alpha1, kind: AshlarVolume}
+  matchConstraints:
+    namespaceSelector:
+      matchLabels: {kubernetes.io/metadata.name: "ashlar"}
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [namespaces, secrets]}
+      - {apiGroups: [apiextensions.k8s.io], apiVersions: ["*"], operations: [DELETE], resources: [customresourcedefinitions]}
+      - {apiGroups: [ashlar.io], apiVersions: ["*"], operations: [DELETE], resources: [ashlarnodes, ashlarclusters]}
+  matchConditions:
+    - name: holds-keys-or-metadata
+      expression: >-
+        request.resource.resource == "secrets" ? oldObject.metadata.name == "ashlar-cluster-key" :
+        request.resource.resource == "customresourcedefinitions" ? oldObject.spec.group == "ashlar.io" :
+        request.resource.resource == "namespaces" || !request.userInfo.username.matches("^system:serviceaccount:[^:]+:ashlar-controller$")
+  validations:
+    # A refusal in a namespace whose deletion was admitted would leave it terminating.
+    - expression: >-
+        oldObject.metadata.?annotations[?"ashlar.io/allow-deletion"].orValue("") == "true" ||
+        params.metadata.?annotations[?"ashlar.io/allow-deletion"].orValue("") == "true" ||
+        (request.resource.resource == "secrets" ? namespaceObject.status.phase == "Terminating" : has(oldObject.metadata.deletionTimestamp))
+      messageExpression: >-
+        "Ashlar's volumes depend on " +
+        (request.resource.group == "" ? "the cluster key in this " : "the metadata in this ") + request.kind.kind +
+        ". To give that data up, first run: kubectl annotate ashlarvolumes,ashlarbackuptargets --all --overwrite ashlar.io/allow-deletion=true"
+      reason: Forbidden
+---
+# Source: ashlar/templates/guards.yaml
+# Guards what Ashlar's backups depend on, and outlives the release as they do. Every AshlarBackupTarget is a parameter, so
+# the policy applies only while one exists that is not annotated.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-backups.ashlar.ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
+    app.kubernetes.io/component: guard
+  annotations:
+    ashlar.io/namespace: "ashlar"
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  # It cannot be evaluated once the parameter's definition is gone.
+  failurePolicy: Ignore
+  paramKind: {apiVersion: ashlar.io/v1alpha1, kind: AshlarBackupTarget}
+  matchConstraints:
+    namespaceSelector:
+      matchLabels: {kubernetes.io/metadata.name: "ashlar"}
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [namespaces, secrets]}
+      - {apiGroups: [apiextensions.k8s.io], apiVersions: ["*"], operations: [DELETE], resources: [customresourcedefinitions]}
+      - {apiGroups: [ashlar.io], apiVersions: ["*"], operations: [DELETE], resources: [ashlarnodes, ashlarclusters]}
+  matchConditions:
+    - name: holds-keys-or-metadata
+      expression: >-
+        request.resource.resource == "secrets" ? oldObject.metadata.name == "ashlar-cluster-key" :
+        request.resource.resource == "customresourcedefinitions" ? oldObject.spec.group == "ashlar.io" :
+        request.resource.resource == "namespaces" || !request.userInfo.username.matches("^system:serviceaccount:[^:]+:ashlar-controller$")
+  validations:
+    # A refusal in a namespace whose deletion was admitted would leave it terminating.
+    - expression: >-
+        oldObject.metadata.?annotations[?"ashlar.io/allow-deletion"].orValue("") == "true" ||
+        params.metadata.?annotations[?"ashlar.io/allow-deletion"].orValue("") == "true" ||
+        (request.resource.resource == "secrets" ? namespaceObject.status.phase == "Terminating" : has(oldObject.metadata.deletionTimestamp))
+      messageExpression: >-
+        "Ashlar's backups depend on " +
+        (request.resource.group == "" ? "the cluster key in this " : "the metadata in this ") + request.kind.kind +
+        ". To give that data up, first run: kubectl annotate ashlarvolumes,ashlarbackuptargets --all --overwrite ashlar.io/allow-deletion=true"
+      reason: Forbidden
+---
+# Source: ashlar/templates/guards.yaml
+# A volume's own record needs no parameters, which would be evaluated one by one for every volume that the controllers delete.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-volumes.ashlar.ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
+    app.kubernetes.io/component: guard
+  annotations:
+    ashlar.io/namespace: "ashlar"
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [ashlar.io], apiVersions: ["*"], operations: [DELETE], resources: [ashlarvolumes]}
+  matchConditions:
+    - name: not-by-a-controller
+      expression: '!request.userInfo.username.matches("^system:serviceaccount:[^:]+:ashlar-controller$")'
+  validations:
+    - expression: oldObject.metadata.?annotations[?"ashlar.io/allow-deletion"].orValue("") == "true"
+      message: >-
+        The data of an Ashlar volume depends on this record. To give that data up, first run: kubectl annotate ashlarvolumes,ashlarbackuptargets --all --overwrite ashlar.io/allow-deletion=true
+      reason: Forbidden
+---
 # Source: ashlar/templates/protection.yaml
-# A record that is changed or deleted by hand takes data along. This ends with the installation; the records stay.
+# A record that is changed by hand takes data along. This ends with the installation, and the guards stay.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -3053,10 +3150,17 @@ spec:
         apiVersions: ["*"]
         operations: ["*"]
         resources: [ashlarbackuptargets, ashlarschedules, ashlarmirrors, ashlaroperations, ashlarclaimschedules, ashlarschedulepolicies]
+      # The guards decide these.
+      - {apiGroups: [ashlar.io], apiVersions: ["*"], operations: [DELETE], resources: [ashlarvolumes, ashlarnodes, ashlarclusters]}
   validations:
-    - expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+    # Others may change only annotations, such as the one that lifts the guards.
+    - expression: >-
+        request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller" ||
+        (request.operation == "UPDATE" && object.?spec == oldObject.?spec && object.?status == oldObject.?status &&
+        object.metadata.?labels == oldObject.metadata.?labels && object.metadata.?finalizers == oldObject.metadata.?finalizers &&
+        object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences)
       message: >-
-        records of Ashlar are written by its controllers only: change or delete the PersistentVolumeClaim instead
+        records of Ashlar are written by its controllers only: use the PersistentVolumeClaim or "kubectl ashlar" instead
       reason: Forbidden
 ---
 # Source: ashlar/templates/rollback-protection.yaml
@@ -3308,24 +3412,6 @@ spec:
   policyName: ashlar-controller-webhooks
   validationActions: [Deny]
 ---
-# Source: ashlar/templates/crd-protection.yaml
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: ashlar-definitions.ashlar.ashlar
-  labels:
-    app.kubernetes.io/name: ashlar
-    app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.9.0
-    ashlar.io/supported-feature-level: "9"
-  annotations: {helm.sh/resource-policy: keep}
-spec:
-  policyName: ashlar-definitions.ashlar.ashlar
-  paramRef:
-    selector: {}
-    parameterNotFoundAction: Allow
-  validationActions: [Deny]
----
 # Source: ashlar/templates/declared-resources.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -3352,6 +3438,72 @@ metadata:
     ashlar.io/supported-feature-level: "9"
 spec:
   policyName: ashlar-drain-guard
+  validationActions: [Deny]
+---
+# Source: ashlar/templates/guards.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-definitions.ashlar.ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
+    app.kubernetes.io/component: guard
+  annotations:
+    ashlar.io/namespace: "ashlar"
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  policyName: ashlar-definitions.ashlar.ashlar
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow
+  validationActions: [Deny]
+---
+# Source: ashlar/templates/guards.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-backups.ashlar.ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
+    app.kubernetes.io/component: guard
+  annotations:
+    ashlar.io/namespace: "ashlar"
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  policyName: ashlar-backups.ashlar.ashlar
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow
+  validationActions: [Deny]
+---
+# Source: ashlar/templates/guards.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-volumes.ashlar.ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.9.0
+    ashlar.io/supported-feature-level: "9"
+    app.kubernetes.io/component: guard
+  annotations:
+    ashlar.io/namespace: "ashlar"
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  policyName: ashlar-volumes.ashlar.ashlar
   validationActions: [Deny]
 ---
 # Source: ashlar/templates/protection.yaml

@@ -1,9 +1,6 @@
 # Helm values for a trial on kind, k3d or minikube. With one node, also pass single-node.yaml. See docs/getting-started.md.
 # The small CPU requests leave a machine with two cores to the applications, and slow the volumes once it is saturated.
 
-uninstallProtection:
-  enabled: true
-
 controller:
   resources:
     requests: {cpu: 150m, memory: 256Mi}

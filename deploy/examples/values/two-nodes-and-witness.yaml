@@ -18,7 +18,3 @@ controller:
           matchLabelKeys: [pod-template-hash]
           labelSelector:
             matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
-
-# A replica on each storage node. Writes continue while either is down.
-storageClass:
-  replicas: "1"

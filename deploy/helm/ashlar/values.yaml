@@ -1,4 +1,7 @@
 # Values of the chart; all of them have a default that works. They are checked by values.schema.json.
+#
+# A line such as "#dataDir: /var/lib/ashlar" shows a default that would harm an installation which runs with another value.
+# "helm upgrade" refuses to return to it unless you set it explicitly.
 
 image:
   # The one image of all daemons (deploy/image/build makes it).
@@ -33,6 +36,8 @@ controller:
   replicas: 2
   port: 7431
   httpPort: 7432
+  # For clusters whose API server cannot reach pods, such as EKS with an overlay network. Needs a node for each controller.
+  hostNetwork: false
   # The JSON API and web UI accept Kubernetes users, with a certificate from Ashlar's own authority. An optional Secret with
   # tls.crt, tls.key and token replaces the certificate, and adds a static admin token of at least 32 characters.
   api:
@@ -103,17 +108,17 @@ sidecars:
 
 node:
   # Where a node keeps its state and, without deviceFilter, its part of the pool.
-  dataDir: /var/lib/ashlar
-  kubeletDir: /var/lib/kubelet
+  #dataDir: /var/lib/ashlar
+  #kubeletDir: /var/lib/kubelet
   # Sockets between pods of a node; a folder that is empty after a restart of the machine.
-  runDir: /run/ashlar
+  #runDir: /run/ashlar
   # Where volumes appear as block devices.
-  deviceDir: /dev/ashlar
+  #deviceDir: /dev/ashlar
   # The network for replication and NFS: a CIDR range or an interface, such as 10.20.0.0/24 or eth1; of several, separated by
   # commas, the first that matches. Empty: the node's own address. See docs/guides/storage-network.md.
-  storageNetwork: ""
+  #storageNetwork: ""
   # Names of nodes that get no pool, such as a witness. No effect on a node that has one already.
-  computeOnly: []
+  #computeOnly: []
   # Ports on the node's own address; replicationPort is on that in the storage network, if there is one.
   agentPort: 7433
   replicationPort: 7434
@@ -154,7 +159,7 @@ node:
   # On a saturated node, all its volumes share the requested CPU. For full speed there, request a core for each data loop.
   resources:
     requests: {cpu: 250m, memory: 512Mi}
-  nodeSelector: {}
+  #nodeSelector: {}
   # Storage is wanted wherever pods run, whatever the node's taints.
   tolerations: [{operator: Exists}]
   # Like nodeSelector and tolerations, also for device holders and NFS gateways.
@@ -174,13 +179,14 @@ node:
     port: 9808
 
 pool:
-  # Size of the file in dataDir that is a node's part of the pool. It is allocated in full. Raising the value grows the
-  # file and the pool; they never shrink.
-  fileSize: 10G
+  # Size of the file in dataDir that is a node's part of the pool. Empty: a new file starts at 2 GiB and grows while the host
+  # has space, and a file from 0.8.0 or earlier keeps its size. auto lets that one grow too. A size such as 50G is allocated
+  # in full and stays fixed; raising it grows the file. A file never shrinks.
+  #fileSize: ""
   # A regular expression for the devices that are used instead of a file. Name the disks' model, as in
   # /dev/disk/by-id/nvme-Amazon_EC2_NVMe_Instance_Storage_.*, so that it cannot match another driver's blank volume. Blank
   # matches are formatted at a node's first start with the filter. A node without any is compute-only.
-  deviceFilter: ""
+  #deviceFilter: ""
   # Once for each filter, also format the whole disks that hold only random bytes, as new encrypted EBS volumes do.
   # Encrypted data without a header looks the same, and would be destroyed.
   formatRandomDevices: false
@@ -188,10 +194,10 @@ pool:
   # node that replaces its own. See docs/guides/cloud-disks.md.
   claimTemplate:
     # Empty for no claims. The class should have volumeBindingMode: WaitForFirstConsumer.
-    storageClassName: ""
-    count: 3
+    #storageClassName: ""
+    #count: 3
     # Raising it grows the claims and the pools.
-    size: 100Gi
+    #size: 100Gi
     volumeAttributesClassName: ""
     # Labels that a node needs to get a claim.
     nodeSelector: {}
@@ -199,7 +205,7 @@ pool:
   # disk: deviceFilter or "ashlar disk add" does. A disk keeps its class. A rule has a name and at least one condition:
   # - {name: fast, path: /dev/nvme.*}
   # - {name: bulk, rotational: true, minSize: 2T, maxSize: 16T}
-  classes: []
+  #classes: []
   # Volumes are thinly provisioned: their sizes may add up to this multiple of a pool, from 1 to 1000.
   overProvisioning: 10
 
@@ -217,12 +223,13 @@ nfsGateway:
 
 storageClass:
   create: true
-  name: ashlar
+  #name: ashlar
   # Whether claims that name no class get this one: true, false, or auto for only if the cluster has no default at the
   # installation. With auto, an upgrade changes nothing.
   default: auto
-  # Copies besides the first.
-  replicas: "1"
+  # Copies besides the first, from 0 to 5, or auto: three copies in all where three nodes are eligible, and otherwise two.
+  # Empty: auto for a new class, and an existing class keeps its value.
+  replicas: ""
   reclaimPolicy: Delete
   # ext4 or xfs.
   fsType: ext4
@@ -243,30 +250,32 @@ drainProtection:
 podPlacement:
   enabled: true
   # On the controllers' pods. It is the kubelet's port number, which the firewalls of managed control planes leave open.
+  # With controller.hostNetwork, 7430 takes the place of 10250.
   port: 10250
 
 # See docs/guides/backup.md.
 backup:
   # Secrets in this namespace that targets and restores may name.
-  secretNames: [ashlar-backup]
+  #secretNames: [ashlar-backup]
   # A directory of every node, with a shared file system at or below it. Targets see it as file:///backup.
-  hostPath: ""
+  #hostPath: ""
   # For the node daemons' workload identity, such as eks.amazonaws.com/role-arn.
   serviceAccountAnnotations: {}
 
 # Kubernetes login to Vault or OpenBao, for Secrets with a vault-role. See docs/guides/encryption.md.
 vault:
   # The only address at which the daemons log in, such as https://vault.example:8200.
-  address: ""
+  #address: ""
   authMount: kubernetes
   # The Vault namespace of the auth method.
   namespace: ""
   # Trusted certificates in PEM; by default the public authorities.
   ca: ""
 
-# Makes "helm uninstall" refuse while pods use volumes, whose mounts it would break.
+# Makes "helm uninstall" refuse while pods use volumes, whose mounts it would break. auto: whenever Helm sees a cluster, so
+# that a rendered manifest gets no Job; or true, false.
 uninstallProtection:
-  enabled: false
+  enabled: auto
 
 # Fails the installation at once if Pod Security would reject the node daemons.
 podSecurityCheck:
@@ -290,8 +299,9 @@ networkPolicy:
   metricsFrom: []
 
 trash:
-  # How long a deleted volume can be restored, such as 24h. Empty for no trash. The parameter ashlar.io/keep-deleted overrides it.
-  keepDeleted: ""
+  # How long a deleted volume can be restored, such as 7d. Empty is 24h, and 0 turns the trash off.
+  # The parameter ashlar.io/keep-deleted overrides it.
+  #keepDeleted: ""
 
 # Moves replicas gradually when a zone returns or a node joins.
 rebalance:
@@ -319,10 +329,11 @@ monitoring:
 
 # Holds the cluster feature level, so that "helm rollback" stays possible after an upgrade. With 0 the level rises once every
 # daemon has supported it for featureLevelSoak. A new cluster does not wait. "ashlar cluster get" shows the current level.
-maxFeatureLevel: 0
+#maxFeatureLevel: 0
 featureLevelSoak: 1h
 
-# Only the controllers may write the records (AshlarVolume ...): one that is deleted by hand takes its volume along.
+# Only the controllers may write the records (AshlarVolume ...). While data depends on them, Kubernetes refuses to delete the
+# records, their CRDs, this namespace and the cluster key, also after "helm uninstall". See docs/guides/upgrade.md#uninstall.
 protectRecords: true
 
 # Admission policies that keep the controllers and their sidecars from other drivers' volumes, and from most of a pod or node.

@@ -10,18 +10,18 @@ ashlar.io/supported-feature-level: {{ index .Chart.Annotations "ashlar.io/suppor
 {{- define "ashlar.podMetadata" -}}
 {{- $own := set (include "ashlar.labels" .root | fromYaml) "app.kubernetes.io/component" .component }}
 {{- $values := .values | default dict -}}
-labels: {{- toYaml (mergeOverwrite dict (.root.Values.podLabels | default dict) ($values.podLabels | default dict) $own) | nindent 2 }}
+labels: {{- toYaml (mergeOverwrite dict .root.Values.podLabels ($values.podLabels | default dict) $own) | nindent 2 }}
 {{- /* Cluster Autoscaler would evict these together with the pods that still use their volumes. */}}
 {{- $serving := has .component (list "node" "device-holder" "nfs-gateway" "pool-claim") }}
 {{- $defaults := ternary (dict "cluster-autoscaler.kubernetes.io/enable-ds-eviction" "false") dict $serving }}
-{{- with mergeOverwrite $defaults (.root.Values.podAnnotations | default dict) ($values.podAnnotations | default dict) }}
+{{- with mergeOverwrite $defaults .root.Values.podAnnotations ($values.podAnnotations | default dict) }}
 annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
 {{- /* Whether the next rollout starts each node's new pod beside the old one: "true" or "false". */}}
 {{- define "ashlar.surges" -}}
-{{- $overlap := toString (.Values.node.overlapUpgrades | default false) }}
+{{- $overlap := toString .Values.node.overlapUpgrades }}
 {{- $surges := eq $overlap "always" }}
 {{- if ne $overlap "false" }}
 {{- /* Only pods that have the value can hand over, and stay ready while their successor waits for a resync. */}}
@@ -131,7 +131,7 @@ securityContext:
     - --csi-address=/csi/csi.sock
     - --leader-election
     {{- /* A sidecar that ends does not give its lease up, and a new one waits for that: by default 15 s. */}}
-    {{- $lease := .root.Values.sidecars.leaseSeconds | default 8 }}
+    {{- $lease := .root.Values.sidecars.leaseSeconds }}
     - --leader-election-lease-duration={{ int $lease }}s
     - --leader-election-renew-deadline={{ div (mul $lease 2) 3 }}s
     - --leader-election-retry-period=1s
@@ -163,13 +163,9 @@ securityContext:
 {{- else if $enabled }}yes{{ end }}
 {{- end }}
 
-{{- /* Non-empty unless a section has "enabled: false". With --reuse-values, sections newer than the release are missing. */}}
-{{- define "ashlar.enabled" -}}
-{{- if dig "enabled" true (. | default dict) }}yes{{ end }}
-{{- end }}
-
 {{- define "ashlar.webhookPort" -}}
-{{ (.Values.podPlacement).port | default 10250 }}
+{{- /* On the host's network, the kubelet has 10250. */}}
+{{- and .Values.controller.hostNetwork (eq (int .Values.podPlacement.port) 10250) | ternary 7430 .Values.podPlacement.port }}
 {{- end }}
 
 {{- /* The volume for --vault-login-dir. The API server rejects tokens with this audience. */}}
@@ -181,11 +177,61 @@ securityContext:
       - configMap: {name: ashlar-vault}
 {{- end }}
 
-{{/* How long deleted volumes stay in the trash; empty for no trash. */}}
-{{- define "ashlar.keepDeleted" -}}
-{{- $time := dig "keepDeleted" "" (.Values.trash | default dict) | default "" | toString -}}
-{{- if ne $time "0" }}{{ $time }}{{ end -}}
-{{- end -}}
+{{- /* Non-empty if "helm uninstall" gets its check. A rendered manifest would run the Job when it is applied. */}}
+{{- define "ashlar.checksUninstall" -}}
+{{- $enabled := toString .Values.uninstallProtection.enabled }}
+{{- if or (eq $enabled "true") (and (eq $enabled "auto") (lookup "v1" "Namespace" "" "kube-system")) }}yes{{ end }}
+{{- end }}
+
+{{- /* At an installation: the other namespace that has the key of the existing records, if any. Its guards name it. */}}
+{{- define "ashlar.formerNamespace" -}}
+{{- if and .Release.IsInstall (.Capabilities.APIVersions.Has "ashlar.io/v1alpha1/AshlarCluster") }}
+{{- if (lookup "ashlar.io/v1alpha1" "AshlarCluster" "" "").items }}
+{{- $former := "" }}
+{{- $newest := "" }}
+{{- range (lookup "admissionregistration.k8s.io/v1" "ValidatingAdmissionPolicy" "" "").items }}
+{{- if hasPrefix "ashlar-definitions." .metadata.name }}
+{{- $namespace := last (splitList "." .metadata.name) }}
+{{- $created := dig "metadata" "creationTimestamp" "" (lookup "v1" "Secret" $namespace "ashlar-cluster-key") }}
+{{- if and (ne $namespace $.Release.Namespace) (gt $created $newest) }}
+{{- $former = $namespace }}
+{{- $newest = $created }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $former }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* The parameters of the chart's class, as YAML. They are immutable, so an existing class keeps its replicas. */}}
+{{- define "ashlar.classParameters" -}}
+{{- $values := .Values.storageClass }}
+{{- $existing := lookup "storage.k8s.io/v1" "StorageClass" "" $values.name }}
+{{- $parameters := dict "csi.storage.k8s.io/fstype" $values.fsType }}
+{{- with $values.replicas | default (dig "parameters" "ashlar.io/replicas" "" $existing) }}
+{{- $_ := set $parameters "ashlar.io/replicas" . }}
+{{- end }}
+{{- $parameters = mergeOverwrite $parameters $values.parameters }}
+{{- /* The API server would refuse it too, but only after Helm has changed the other objects. */}}
+{{- if and .Release.IsUpgrade $existing }}
+{{- $changed := list }}
+{{- if ne $existing.reclaimPolicy $values.reclaimPolicy }}
+{{- $changed = append $changed (printf "storageClass.reclaimPolicy from %s to %s" $existing.reclaimPolicy $values.reclaimPolicy) }}
+{{- end }}
+{{- $before := $existing.parameters | default dict }}
+{{- range $key := keys $parameters $before | uniq | sortAlpha }}
+{{- if ne (get $before $key) (get $parameters $key) }}
+{{- $name := get (dict "ashlar.io/replicas" "replicas" "csi.storage.k8s.io/fstype" "fsType") $key | default (printf "parameters.%s" $key) }}
+{{- $changed = append $changed (printf "storageClass.%s from %q to %q" $name (get $before $key) (get $parameters $key)) }}
+{{- end }}
+{{- end }}
+{{- if $changed }}
+{{- fail (printf "This upgrade would change %s, but a StorageClass is immutable. To keep the earlier values, add --reset-then-reuse-values. To change the class for new volumes, first run: kubectl delete storageclass %s" (join "; " $changed) $values.name) }}
+{{- end }}
+{{- end }}
+{{- toYaml $parameters }}
+{{- end }}
 
 {{/* For objects that an older chart lacks. Argo CD would prune them before it applies that chart, which may then be refused. */}}
 {{- define "ashlar.pruneLast" -}}
@@ -195,7 +241,7 @@ securityContext:
 
 {{/* The names of the pool claims, as a JSON array. */}}
 {{- define "ashlar.poolClaims" -}}
-{{- $template := .Values.pool.claimTemplate | default dict }}
+{{- $template := .Values.pool.claimTemplate }}
 {{- $names := list }}
 {{- if $template.storageClassName }}
 {{- if .Values.pool.deviceFilter }}

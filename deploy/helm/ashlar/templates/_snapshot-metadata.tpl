@@ -1,6 +1,6 @@
-{{- /* Non-empty if the SnapshotMetadata sidecar is wanted. With --reuse-values, its section can be missing. */}}
+{{- /* Non-empty if the SnapshotMetadata sidecar is wanted. */}}
 {{- define "ashlar.snapshotMetadata.enabled" -}}
-{{- if (.Values.sidecars.snapshotMetadata).enabled }}yes{{ end }}
+{{- if .Values.sidecars.snapshotMetadata.enabled }}yes{{ end }}
 {{- end }}
 
 {{- define "ashlar.snapshotMetadata.secret" -}}
@@ -14,7 +14,7 @@ probe, since one that fails would take the whole controller out of service.
 {{- define "ashlar.snapshotMetadata.containerThenVolumes" -}}
 {{- if include "ashlar.snapshotMetadata.enabled" . }}
   - name: csi-snapshot-metadata
-    image: {{ .Values.sidecars.snapshotMetadata.image | default "registry.k8s.io/sig-storage/csi-snapshot-metadata:v1.0.0" }}
+    image: {{ .Values.sidecars.snapshotMetadata.image }}
     imagePullPolicy: {{ .Values.sidecars.pullPolicy }}
     args:
       - --csi-address=/csi/csi.sock

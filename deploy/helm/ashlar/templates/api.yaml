@@ -1,3 +1,4 @@
+{{- include "ashlar.completeValues" . -}}
 # The JSON API and web UI. Unlike ashlar-controller, this Service lists only ready controllers.
 apiVersion: v1
 kind: Service

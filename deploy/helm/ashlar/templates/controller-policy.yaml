@@ -1,3 +1,4 @@
+{{- include "ashlar.completeValues" . -}}
 {{- /*
 RBAC cannot select objects by their content, so these policies confine the account of the controllers and their sidecars.
 A policy sees only the object of the request: it cannot follow a pod to its claim, or a claim to its volume.
@@ -82,7 +83,7 @@ nodes:
     - expression: >-
         object.?status.?volumesInUse.orValue([]).filter(v, !v.startsWith("kubernetes.io/csi/csi.ashlar.io^")) ==
         oldObject.?status.?volumesInUse.orValue([]).filter(v, !v.startsWith("kubernetes.io/csi/csi.ashlar.io^"))
-        {{- if (.Values.pool.claimTemplate).storageClassName }}
+        {{- if .Values.pool.claimTemplate.storageClassName }}
         {{- /* The volume of a pool claim cannot be told from others, so: one at a time, and only of a node that is going away. */}}
         || (oldObject.metadata.?labels[?"ashlar.io/pool-claim"].hasValue() &&
         size(object.?status.?volumesInUse.orValue([])) + 1 == size(oldObject.?status.?volumesInUse.orValue([])) &&
@@ -128,7 +129,7 @@ webhooks:
       message: the Ashlar controller may not widen or redirect its webhooks
 {{- end }}
 
-{{- if include "ashlar.enabled" .Values.controllerPolicy }}
+{{- if .Values.controllerPolicy.enabled }}
 {{- range $name, $policy := include "ashlar.controllerPolicies" . | fromYaml }}
 ---
 apiVersion: admissionregistration.k8s.io/v1

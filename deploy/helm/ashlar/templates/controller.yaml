@@ -1,3 +1,4 @@
+{{- include "ashlar.completeValues" . -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -31,6 +32,11 @@ metadata:
   labels: {{- include "ashlar.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.controller.replicas }}
+  {{- if .Values.controller.hostNetwork }}
+  # A node has the ports only once, and there may be no spare node.
+  strategy:
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
+  {{- end }}
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   template:
@@ -39,6 +45,10 @@ spec:
       serviceAccountName: ashlar-controller
       priorityClassName: {{ .Values.priorityClassName.controller }}
       {{- include "ashlar.pullSecrets" . | nindent 6 }}
+      {{- if .Values.controller.hostNetwork }}
+      hostNetwork: true
+      dnsPolicy: ClusterFirstWithHostNet
+      {{- end }}
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
@@ -84,7 +94,7 @@ spec:
             - --tls-secret=ashlar-ca
             - --node-service-account=ashlar-node
             - --cluster-key-secret=ashlar-cluster-key
-            {{- if include "ashlar.enabled" .Values.podPlacement }}
+            {{- if .Values.podPlacement.enabled }}
             - --webhook-listen=$(POD_IP):{{ include "ashlar.webhookPort" . }}
             {{- range $key, $value := .Values.node.nodeSelector }}
             - --plugin-node-label={{ $key }}={{ $value }}
@@ -94,19 +104,19 @@ spec:
             - --plugin-node-label=topology.ashlar.io/node
             {{- end }}
             {{- end }}
-            {{- if not (include "ashlar.enabled" .Values.podFailover) }}
+            {{- if not .Values.podFailover.enabled }}
             - --pod-failover=false
             {{- end }}
-            {{- if include "ashlar.enabled" .Values.drainProtection }}
+            {{- if .Values.drainProtection.enabled }}
             - --drain-guard-template=ashlar-drain-guard
             {{- end }}
             {{- range include "ashlar.poolClaims" . | fromJsonArray }}
             - --pool-claim={{ . }}
             {{- end }}
-            {{- with include "ashlar.keepDeleted" . }}
+            {{- with .Values.trash.keepDeleted }}
             - --keep-deleted={{ . }}
             {{- end }}
-            {{- if not (include "ashlar.enabled" .Values.rebalance) }}
+            {{- if not .Values.rebalance.enabled }}
             - --rebalance=false
             {{- end }}
             {{- with .Values.pool.overProvisioning }}
@@ -120,7 +130,7 @@ spec:
             - --api-tls-dir=/api
             - --api-token-file=/api/token
             {{- end }}
-            {{- if (.Values.vault).address }}
+            {{- if .Values.vault.address }}
             - --vault-login-dir=/vault
             {{- end }}
             {{- range .Values.controller.extraArgs }}
@@ -128,7 +138,7 @@ spec:
             {{- end }}
           env:
             - {name: ASHLAR_HEAP, value: {{ .Values.controller.heap }}}
-            - {name: ASHLAR_FEATURE_LEVEL_SOAK, value: {{ .Values.featureLevelSoak | default "1h" }}}
+            - {name: ASHLAR_FEATURE_LEVEL_SOAK, value: {{ .Values.featureLevelSoak }}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_NAME
@@ -141,7 +151,7 @@ spec:
           ports:
             - {name: control, containerPort: {{ .Values.controller.port }}}
             - {name: http, containerPort: {{ .Values.controller.httpPort }}}
-            {{- if include "ashlar.enabled" .Values.podPlacement }}
+            {{- if .Values.podPlacement.enabled }}
             - {name: webhook, containerPort: {{ include "ashlar.webhookPort" . }}}
             {{- end }}
             - {name: api, containerPort: {{ .Values.controller.api.port }}}
@@ -150,19 +160,23 @@ spec:
           startupProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 2
+            timeoutSeconds: 15
             failureThreshold: 150
           livenessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 10
+            # A controller that is short of CPU is slow to respond, and a restart would need ten CPU seconds more.
+            timeoutSeconds: 15
             failureThreshold: 6
           readinessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 3
+            timeoutSeconds: 5
           resources: {{- toYaml .Values.controller.resources | nindent 12 }}
           volumeMounts:
             - {name: csi, mountPath: /csi}
             - {name: tmp, mountPath: /tmp}
-            {{- if (.Values.vault).address }}
+            {{- if .Values.vault.address }}
             - {name: vault, mountPath: /vault, readOnly: true}
             {{- end }}
             # Has the socket that "ashlar volume" and the like ask on.
@@ -189,7 +203,7 @@ spec:
       {{- include "ashlar.snapshotMetadata.containerThenVolumes" . | replace "\n" "\n      " }}
         - {name: csi, emptyDir: {}}
         - {name: tmp, emptyDir: {}}
-        {{- if (.Values.vault).address }}
+        {{- if .Values.vault.address }}
         {{- include "ashlar.vaultVolume" . | nindent 8 }}
         {{- end }}
         - {name: state, emptyDir: {}}

@@ -1,3 +1,4 @@
+{{- include "ashlar.completeValues" . -}}
 # Keeps the devices of a node alive while its daemon is replaced. Replaced by hand only, on a node without attached
 # volumes: their devices would fail.
 apiVersion: v1

@@ -1,4 +1,5 @@
-{{- if include "ashlar.enabled" .Values.drainProtection }}
+{{- include "ashlar.completeValues" . -}}
+{{- if .Values.drainProtection.enabled }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -27,7 +28,7 @@ metadata:
   name: ashlar-drain-guard
   namespace: {{ .Release.Namespace }}
   labels: {{- include "ashlar.labels" . | nindent 4 }}
-  {{- if include "ashlar.enabled" .Values.podPlacement }}
+  {{- if .Values.podPlacement.enabled }}
   annotations:
     ashlar.io/eviction-webhook: ashlar-drain-guard
   {{- end }}
@@ -85,7 +86,7 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [list, watch, create, patch, delete]
-  {{- if include "ashlar.enabled" .Values.podPlacement }}
+  {{- if .Values.podPlacement.enabled }}
   # No such pod exists. The request tests whether the API server reaches the webhook below.
   - apiGroups: [""]
     resources: [pods/eviction]
@@ -144,7 +145,7 @@ metadata:
 spec:
   policyName: ashlar-drain-guard
   validationActions: [Deny]
-{{- if include "ashlar.enabled" .Values.podPlacement }}
+{{- if .Values.podPlacement.enabled }}
 ---
 # Tells the controllers which of several cordoned nodes is being drained. The budgets, not this webhook, deny the eviction.
 apiVersion: admissionregistration.k8s.io/v1

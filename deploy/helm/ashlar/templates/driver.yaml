@@ -1,3 +1,4 @@
+{{- include "ashlar.completeValues" . -}}
 apiVersion: storage.k8s.io/v1
 kind: CSIDriver
 metadata:
@@ -9,10 +10,10 @@ metadata:
 spec:
   attachRequired: true
   podInfoOnMount: false
-  storageCapacity: {{ .Values.storageCapacity | default false }}
+  storageCapacity: {{ .Values.storageCapacity }}
   fsGroupPolicy: File
   # Shared volumes ignore the kubelet's context option. NFS 4.1 has no labels, so they were never relabelled either.
-  seLinuxMount: {{ .Values.seLinuxMount | default false }}
+  seLinuxMount: {{ .Values.seLinuxMount }}
   requiresRepublish: false
   volumeLifecycleModes: [Persistent]
 {{- if .Values.storageClass.create }}
@@ -30,9 +31,7 @@ metadata:
     ashlar.io/default-class: auto
     {{- end }}
 provisioner: csi.ashlar.io
-parameters:
-  {{- $parameters := dict "ashlar.io/replicas" .Values.storageClass.replicas "csi.storage.k8s.io/fstype" .Values.storageClass.fsType }}
-  {{- toYaml (mergeOverwrite $parameters (.Values.storageClass.parameters | default dict)) | nindent 2 }}
+parameters: {{- include "ashlar.classParameters" . | nindent 2 }}
 reclaimPolicy: {{ .Values.storageClass.reclaimPolicy }}
 volumeBindingMode: WaitForFirstConsumer
 allowVolumeExpansion: true

@@ -1,10 +1,11 @@
+{{- include "ashlar.completeValues" . -}}
 {{- /*
 The kubelet pulls a new pod's image only after the old pod has stopped, and the node's volumes would stall meanwhile. These
 hooks pull it first, and record its start-up cache. A Job waits for the pods, and skips nodes that are down.
 Before an overlapping rollout, the pods also request what a second node pod will. That one is critical, so the scheduler
 would evict applications for it. These evict nothing, and the Job refuses the upgrade if one does not fit.
 */}}
-{{- $wanted := toString (dig "enabled" "auto" (.Values.imagePrePull | default dict)) }}
+{{- $wanted := toString .Values.imagePrePull.enabled }}
 {{- if and .Release.IsUpgrade (eq $wanted "auto") }}
 {{- with lookup "apps/v1" "DaemonSet" .Release.Namespace "ashlar-node" }}
 {{- $wanted = ne (first .spec.template.spec.containers).image $.Values.image.name | toString }}
@@ -122,7 +123,7 @@ spec:
       {{- include "ashlar.pullSecrets" . | nindent 6 }}
       restartPolicy: Never
       securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
-      affinity: {{- include "ashlar.affinity" (dict "root" . "affinity" (pick (.Values.controller.affinity | default dict) "nodeAffinity")) | nindent 8 }}
+      affinity: {{- include "ashlar.affinity" (dict "root" . "affinity" (pick .Values.controller.affinity "nodeAffinity")) | nindent 8 }}
       nodeSelector:
         kubernetes.io/os: linux
         {{- with .Values.controller.nodeSelector }}

@@ -1,3 +1,4 @@
+{{- include "ashlar.completeValues" . -}}
 {{- with .Values.ingress }}
 {{- if .enabled }}
 # The web UI and the JSON API, for users without kubectl. Always with TLS, because requests carry tokens.

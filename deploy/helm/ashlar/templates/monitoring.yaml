@@ -1,5 +1,6 @@
-{{- $monitoring := .Values.monitoring | default dict }}
-{{- $labels := merge (include "ashlar.labels" . | fromYaml) ($monitoring.labels | default dict) }}
+{{- include "ashlar.completeValues" . -}}
+{{- $monitoring := .Values.monitoring }}
+{{- $labels := merge (include "ashlar.labels" . | fromYaml) $monitoring.labels }}
 {{- if ($monitoring.podMonitors).enabled }}
 {{- range list "controller" "node" }}
 ---
@@ -13,9 +14,9 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: {{ . }}}
   podMetricsEndpoints:
-    {{- $portless := and (eq . "node") (ne (toString ($.Values.node.overlapUpgrades | default false)) "false") }}
+    {{- $portless := and (eq . "node") (ne (toString $.Values.node.overlapUpgrades) "false") }}
     - {{ ternary "path: /metrics" "port: http" $portless }}
-      interval: {{ $monitoring.podMonitors.interval | default "30s" }}
+      interval: {{ $monitoring.podMonitors.interval }}
       # Keeps the claim's namespace, which the pod's would replace.
       honorLabels: true
       {{- if eq . "node" }}
@@ -34,7 +35,7 @@ spec:
 {{- if ($monitoring.alerts).enabled }}
 {{- $docs := $monitoring.alerts.docsUrl | default "docs" | trimSuffix "/" }}
 {{- $file := .Files.Get "monitoring/alerts.yaml" | replace "runbook_url: docs" (print "runbook_url: " $docs) }}
-{{- $disabled := $monitoring.alerts.disabled | default list }}
+{{- $disabled := $monitoring.alerts.disabled }}
 {{- range $disabled }}
 {{- if not (contains (printf "alert: %s\n" .) $file) }}
 {{- fail (printf "monitoring.alerts.disabled: there is no alert %q. See docs/reference/events.md for the names." .) }}

@@ -1,4 +1,5 @@
-{{- $policy := .Values.networkPolicy | default dict }}
+{{- include "ashlar.completeValues" . -}}
+{{- $policy := .Values.networkPolicy }}
 {{- if $policy.enabled }}
 # Egress stays open: the controllers call the nodes, the API server and key services, whose addresses the chart does not know.
 apiVersion: networking.k8s.io/v1

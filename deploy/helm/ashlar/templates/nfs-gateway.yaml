@@ -1,5 +1,6 @@
-{{- if include "ashlar.enabled" .Values.nfsGateway }}
-{{- $port := (.Values.nfsGateway).port | default 7437 }}
+{{- include "ashlar.completeValues" . -}}
+{{- if .Values.nfsGateway.enabled }}
+{{- $port := .Values.nfsGateway.port }}
 # Runs the NFS servers of shared volumes and relays their traffic. An upgrade does not replace it, so that they keep running.
 apiVersion: v1
 kind: ServiceAccount
@@ -51,7 +52,7 @@ spec:
           securityContext:
             privileged: true
             readOnlyRootFilesystem: true
-          resources: {{- toYaml ((.Values.nfsGateway).resources | default dict) | nindent 12 }}
+          resources: {{- toYaml .Values.nfsGateway.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: {{ .Values.node.dataDir }}, mountPropagation: HostToContainer}
             - {name: run, mountPath: {{ .Values.node.runDir }}}

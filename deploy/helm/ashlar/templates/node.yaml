@@ -1,4 +1,5 @@
-{{- $overlaps := ne (toString (.Values.node.overlapUpgrades | default false)) "false" }}
+{{- include "ashlar.completeValues" . -}}
+{{- $overlaps := ne (toString .Values.node.overlapUpgrades) "false" }}
 {{- $surges := eq (include "ashlar.surges" .) "true" }}
 {{- if and $overlaps (or .Values.node.registrar.enabled .Values.node.livenessProbe.enabled) }}
 {{- fail "node.overlapUpgrades needs node.registrar.enabled=false and node.livenessProbe.enabled=false: two of each would collide." }}
@@ -11,7 +12,7 @@ metadata:
   name: ashlar-node
   namespace: {{ .Release.Namespace }}
   labels: {{- include "ashlar.labels" . | nindent 4 }}
-  {{- with (.Values.backup).serviceAccountAnnotations }}
+  {{- with .Values.backup.serviceAccountAnnotations }}
   annotations: {{ toJson . }}
   {{- end }}
 automountServiceAccountToken: false
@@ -49,7 +50,7 @@ spec:
             - node
             - --node-id=$(NODE_NAME)
             - --state-dir={{ .Values.node.dataDir }}/node
-            {{- if (.Values.pool.claimTemplate).storageClassName }}
+            {{- if .Values.pool.claimTemplate.storageClassName }}
             - --pool-claims={{ .Values.node.runDir }}/claims
             {{- else if .Values.pool.deviceFilter }}
             - --device-filter={{ .Values.pool.deviceFilter }}
@@ -58,7 +59,9 @@ spec:
             {{- end }}
             {{- else }}
             - --disk={{ .Values.node.dataDir }}/disk
-            - --disk-size={{ .Values.pool.fileSize }}
+            {{- with .Values.pool.fileSize }}
+            - --disk-size={{ . }}
+            {{- end }}
             {{- end }}
             {{- range $rule := .Values.pool.classes }}
             {{- $conditions := list }}
@@ -86,7 +89,7 @@ spec:
             - --max-volumes={{ .Values.node.maxVolumes }}
             - --timing={{ .Values.node.timing }}
             - --resync-rate={{ .Values.node.resyncRate }}
-            {{- if (.Values.vault).address }}
+            {{- if .Values.vault.address }}
             - --vault-login-dir=/vault
             {{- end }}
             {{- range .Values.node.extraArgs }}
@@ -100,13 +103,13 @@ spec:
             - {name: ASHLAR_TAKE_OVER, value: /tmp/started}
             {{- end }}
             - {name: ASHLAR_CACHE_DIR, value: {{ .Values.node.dataDir }}/cache}
-            - {name: ASHLAR_MAP_CACHE, value: {{ .Values.node.mapCache | default "auto" }}}
-            - {name: ASHLAR_FRONT_END, value: {{ .Values.node.frontEnd | default "auto" }}}
-            - {name: ASHLAR_BALANCE_RATE, value: {{ hasKey .Values.node "balanceRate" | ternary .Values.node.balanceRate "64M" | quote }}}
-            - {name: ASHLAR_BACKUP_SCRATCH, value: {{ hasKey .Values.node "backupScratch" | ternary .Values.node.backupScratch "16G" | quote }}}
-            - {name: ASHLAR_DATA_LOOPS, value: {{ .Values.node.dataLoops | default "auto" | quote }}}
-            - {name: ASHLAR_FAIR_SCHEDULING, value: {{ ne (toString .Values.node.fairScheduling) "false" | quote }}}
-            - {name: ASHLAR_BUSY_POLLING, value: {{ ne (toString .Values.node.busyPolling) "false" | quote }}}
+            - {name: ASHLAR_MAP_CACHE, value: {{ .Values.node.mapCache }}}
+            - {name: ASHLAR_FRONT_END, value: {{ .Values.node.frontEnd }}}
+            - {name: ASHLAR_BALANCE_RATE, value: {{ .Values.node.balanceRate | quote }}}
+            - {name: ASHLAR_BACKUP_SCRATCH, value: {{ .Values.node.backupScratch | quote }}}
+            - {name: ASHLAR_DATA_LOOPS, value: {{ .Values.node.dataLoops | quote }}}
+            - {name: ASHLAR_FAIR_SCHEDULING, value: {{ .Values.node.fairScheduling | quote }}}
+            - {name: ASHLAR_BUSY_POLLING, value: {{ .Values.node.busyPolling | quote }}}
             {{- with .Values.node.storageNetwork }}
             - {name: ASHLAR_STORAGE_NETWORK, value: {{ quote . }}}
             {{- end }}
@@ -118,7 +121,7 @@ spec:
             - name: HOST_IP
               valueFrom: {fieldRef: {fieldPath: status.hostIP}}
             {{- range $name, $key := dict "HTTP_PROXY" "httpProxy" "HTTPS_PROXY" "httpsProxy" "NO_PROXY" "noProxy" "ASHLAR_PROXY_CA" "ca" }}
-            {{- with get ($.Values.proxy | default dict) $key }}
+            {{- with get $.Values.proxy $key }}
             - {name: {{ $name }}, value: {{ quote . }}}
             {{- end }}
             {{- end }}
@@ -171,19 +174,19 @@ spec:
             # The daemon asks systemd and logind whether it is being stopped for a shutdown.
             - {name: systemd, mountPath: /run/systemd, readOnly: true}
             - {name: dbus, mountPath: /run/dbus, readOnly: true}
-            {{- if dig "udevRules" true .Values.node }}
+            {{- if .Values.node.udevRules }}
             - {name: udev-rules, mountPath: /run/udev/rules.d}
             {{- end }}
-            {{- $modules := dig "modulesDir" "/lib/modules" .Values.node }}
+            {{- $modules := .Values.node.modulesDir }}
             {{- if $modules }}
             - {name: modules, mountPath: /lib/modules, readOnly: true}
             {{- end }}
             - {name: identity, mountPath: /var/run/secrets/ashlar.io, readOnly: true}
             - {name: tmp, mountPath: /tmp}
-            {{- if (.Values.backup).hostPath }}
+            {{- if .Values.backup.hostPath }}
             - {name: backup, mountPath: /backup, mountPropagation: HostToContainer}
             {{- end }}
-            {{- if (.Values.vault).address }}
+            {{- if .Values.vault.address }}
             - {name: vault, mountPath: /vault, readOnly: true}
             {{- end }}
         {{- if .Values.node.registrar.enabled }}
@@ -231,7 +234,7 @@ spec:
           hostPath: {path: /run/systemd, type: DirectoryOrCreate}
         - name: dbus
           hostPath: {path: /run/dbus, type: DirectoryOrCreate}
-        {{- if dig "udevRules" true .Values.node }}
+        {{- if .Values.node.udevRules }}
         - name: udev-rules
           hostPath: {path: /run/udev/rules.d, type: DirectoryOrCreate}
         {{- end }}
@@ -240,10 +243,10 @@ spec:
           hostPath: {path: {{ $modules }}}
         {{- end }}
         - {name: tmp, emptyDir: {}}
-        {{- with (.Values.backup).hostPath }}
+        {{- with .Values.backup.hostPath }}
         - {name: backup, hostPath: {path: {{ quote . }}}}
         {{- end }}
-        {{- if (.Values.vault).address }}
+        {{- if .Values.vault.address }}
         {{- include "ashlar.vaultVolume" . | nindent 8 }}
         {{- end }}
         - name: identity

@@ -1,10 +1,14 @@
+{{- include "ashlar.completeValues" . -}}
 {{- /* Always rendered: other clusters ignore these rights, and helm template cannot detect OpenShift. */}}
 {{- $accounts := dict
   "anyuid" (list "ashlar-bench")
   "privileged" (list "ashlar-node" "ashlar-device-holder" "ashlar-nfs-gateway")
   "nonroot-v2" (list "ashlar-controller") }}
-{{- if include "ashlar.enabled" .Values.drainProtection }}
+{{- if .Values.drainProtection.enabled }}
 {{- $_ := set $accounts "nonroot-v2" (list "ashlar-controller" "ashlar-drain-guard") }}
+{{- end }}
+{{- if .Values.controller.hostNetwork }}
+{{- $_ := set $accounts "privileged" (append $accounts.privileged "ashlar-controller") }}
 {{- end }}
 {{- range $constraint, $names := $accounts }}
 ---

@@ -1,4 +1,5 @@
-{{- if include "ashlar.enabled" .Values.podPlacement }}
+{{- include "ashlar.completeValues" . -}}
+{{- if .Values.podPlacement.enabled }}
 # Unlike ashlar-controller, this Service leaves out controllers that are not ready.
 apiVersion: v1
 kind: Service
@@ -28,6 +29,8 @@ webhooks:
       service: {name: ashlar-pod-placement, namespace: {{ .Release.Namespace }}, path: /mutate-pods}
     rules:
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods], scope: Namespaced}
+      # A controller's dry run of this shows whether the API server reaches the webhook, and needs no right to create pods.
+      - {apiGroups: [ashlar.io], apiVersions: ["*"], operations: [CREATE], resources: [ashlarcontrollers], scope: Cluster}
     # No namespaceSelector: AKS rewrites that field, which then conflicts with a server-side apply.
     objectSelector:
       matchExpressions:
@@ -35,6 +38,7 @@ webhooks:
     matchConditions:
       - name: unscheduled-with-a-claim
         expression: >-
+          request.resource.group == "ashlar.io" ? request.dryRun :
           !has(object.spec.nodeName) && has(object.spec.volumes) &&
           object.spec.volumes.exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))
 {{- end }}

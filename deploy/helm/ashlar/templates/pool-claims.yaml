@@ -1,3 +1,4 @@
+{{- include "ashlar.completeValues" . -}}
 {{- $template := .Values.pool.claimTemplate }}
 {{- range $name := include "ashlar.poolClaims" . | fromJsonArray }}
 {{- with $ }}

@@ -1,5 +1,6 @@
+{{- include "ashlar.completeValues" . -}}
 {{- if .Values.protectRecords }}
-# A record that is changed or deleted by hand takes data along. This ends with the installation; the records stay.
+# A record that is changed by hand takes data along. This ends with the installation, and the guards stay.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -19,10 +20,17 @@ spec:
         apiVersions: ["*"]
         operations: ["*"]
         resources: [ashlarbackuptargets, ashlarschedules, ashlarmirrors, {{ include "ashlar.declaredKinds" . }}]
+      # The guards decide these.
+      - {apiGroups: [ashlar.io], apiVersions: ["*"], operations: [DELETE], resources: [ashlarvolumes, ashlarnodes, ashlarclusters]}
   validations:
-    - expression: request.userInfo.username == "system:serviceaccount:{{ .Release.Namespace }}:ashlar-controller"
+    # Others may change only annotations, such as the one that lifts the guards.
+    - expression: >-
+        request.userInfo.username == "system:serviceaccount:{{ .Release.Namespace }}:ashlar-controller" ||
+        (request.operation == "UPDATE" && object.?spec == oldObject.?spec && object.?status == oldObject.?status &&
+        object.metadata.?labels == oldObject.metadata.?labels && object.metadata.?finalizers == oldObject.metadata.?finalizers &&
+        object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences)
       message: >-
-        records of Ashlar are written by its controllers only: change or delete the PersistentVolumeClaim instead
+        records of Ashlar are written by its controllers only: use the PersistentVolumeClaim or "kubectl ashlar" instead
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -1,3 +1,4 @@
+{{- include "ashlar.completeValues" . -}}
 # What the controllers and their sidecars may do: records of our own, and what Kubernetes CSI asks of its sidecars.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -67,7 +68,7 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [patch]
-  {{- if include "ashlar.enabled" .Values.podFailover }}
+  {{- if .Values.podFailover.enabled }}
   # Pod failover: reads node Leases, deletes pods and their attachments, clears volumesInUse, and fails the pod that a Job holds.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -82,20 +83,20 @@ rules:
     resources: [nodes/status, pods/status]
     verbs: [patch]
   {{- end }}
-  {{- if (.Values.pool.claimTemplate).storageClassName }}
+  {{- if .Values.pool.claimTemplate.storageClassName }}
   # Takes a pool claim's volume out of the volumesInUse of a node that is going away.
   - apiGroups: [""]
     resources: [nodes/status]
     verbs: [patch]
   {{- end }}
-  {{- if include "ashlar.enabled" .Values.podPlacement }}
+  {{- if .Values.podPlacement.enabled }}
   # Publishes the webhook's certificate authority.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
     resourceNames: [ashlar-pod-placement]
     verbs: [get, patch]
   {{- end }}
-  {{- with dig "secretNames" (list "storageos-api") .Values.sidecars }}
+  {{- with .Values.sidecars.secretNames }}
   # The sidecars fail if they cannot read a Secret that a class names.
   - apiGroups: [""]
     resources: [secrets]
@@ -168,7 +169,7 @@ rules:
     resources: [secrets]
     resourceNames: [ashlar-encryption]
     verbs: [get]
-  {{- with dig "secretNames" (list "ashlar-backup") (.Values.backup | default dict) }}
+  {{- with .Values.backup.secretNames }}
   # Credentials of backup targets.
   - apiGroups: [""]
     resources: [secrets]

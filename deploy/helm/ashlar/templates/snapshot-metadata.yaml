@@ -1,3 +1,4 @@
+{{- include "ashlar.completeValues" . -}}
 {{- if include "ashlar.snapshotMetadata.enabled" . }}
 {{- $values := .Values.sidecars.snapshotMetadata }}
 {{- if not (include "ashlar.snapshots" .) }}

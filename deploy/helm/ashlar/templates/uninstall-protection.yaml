@@ -1,4 +1,5 @@
-{{- if (.Values.uninstallProtection).enabled }}
+{{- include "ashlar.completeValues" . -}}
+{{- if include "ashlar.checksUninstall" . }}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -22,7 +23,7 @@ spec:
       {{- include "ashlar.pullSecrets" . | nindent 6 }}
       restartPolicy: Never
       securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
-      affinity: {{- include "ashlar.affinity" (dict "root" . "affinity" (pick (.Values.controller.affinity | default dict) "nodeAffinity")) | nindent 8 }}
+      affinity: {{- include "ashlar.affinity" (dict "root" . "affinity" (pick .Values.controller.affinity "nodeAffinity")) | nindent 8 }}
       {{- with .Values.controller.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -1,4 +1,5 @@
-{{- if (.Values.vault).address }}
+{{- include "ashlar.completeValues" . -}}
+{{- if .Values.vault.address }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -7,7 +8,7 @@ metadata:
   labels: {{- include "ashlar.labels" . | nindent 4 }}
 data:
   address: {{ .Values.vault.address | quote }}
-  auth-mount: {{ .Values.vault.authMount | default "kubernetes" | quote }}
-  namespace: {{ .Values.vault.namespace | default "" | quote }}
-  ca.crt: {{ .Values.vault.ca | default "" | quote }}
+  auth-mount: {{ .Values.vault.authMount | quote }}
+  namespace: {{ .Values.vault.namespace | quote }}
+  ca.crt: {{ .Values.vault.ca | quote }}
 {{- end }}

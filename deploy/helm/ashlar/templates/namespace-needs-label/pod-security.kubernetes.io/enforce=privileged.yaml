@@ -1,9 +1,10 @@
+{{- include "ashlar.completeValues" . -}}
 {{- /*
 Pod Security accepts a DaemonSet and then rejects its pods, so an installation would hang. A namespace's label can be looked
 up, but the cluster's default shows only when a pod is created. Helm reports a rejected hook with the path of its template,
 which is why this file's path names the label. Without a cluster (helm template), lookup finds nothing.
 */}}
-{{- if and .Release.IsInstall (include "ashlar.enabled" .Values.podSecurityCheck) (lookup "v1" "Namespace" "" "kube-system") }}
+{{- if and .Release.IsInstall .Values.podSecurityCheck.enabled (lookup "v1" "Namespace" "" "kube-system") }}
 {{- $label := "pod-security.kubernetes.io/enforce" }}
 {{- $level := dig "metadata" "labels" $label "" (lookup "v1" "Namespace" "" .Release.Namespace) }}
 {{- if not $level }}

@@ -27,7 +27,7 @@ final class ManualChartValuesTest {
   @Test
   void theReferenceHasEveryValue() throws IOException {
     YAMLMapper yaml = new YAMLMapper();
-    JsonNode defaults = yaml.readTree(CHART.resolve("values.yaml").toFile());
+    JsonNode defaults = yaml.readTree(CHART.resolve("defaults.yaml").toFile());
     yaml.readTree(CHART.resolve("values.schema.json").toFile())
         .path("properties")
         .forEachEntry((key, schema) -> addRows(key, schema, defaults.path(key)));

@@ -106,7 +106,7 @@ final class ManualManifestsTest {
 
   /** Other fragments, such as a part of a pod's spec, do not say what they belong to. */
   private static List<String> ofChartValues(JsonNode fragment) throws IOException {
-    JsonNode defaults = YAML.readTree(CHART.resolve("values.yaml").toFile());
+    JsonNode defaults = YAML.readTree(CHART.resolve("defaults.yaml").toFile());
     return fragment.propertyStream().noneMatch(it -> defaults.has(it.getKey()))
         ? List.of()
         : validate(

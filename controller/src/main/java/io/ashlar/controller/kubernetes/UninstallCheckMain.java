@@ -1,5 +1,6 @@
 package io.ashlar.controller.kubernetes;
 
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.KubernetesResourceList;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
@@ -25,6 +26,9 @@ final class UninstallCheckMain {
   private static final long PAGE_ITEMS = 200;
   private static final int PODS_SHOWN = 30;
 
+  /** The ids of the volumes whose guards are lifted. */
+  private final Set<String> givenUp = new HashSet<>();
+
   private final Set<String> claims = new HashSet<>();
   private final List<String> users = new ArrayList<>();
 
@@ -32,6 +36,9 @@ final class UninstallCheckMain {
     UninstallCheckMain check = new UninstallCheckMain();
     Optional<String> obstacle;
     try (KubernetesClient client = KubernetesClients.open()) {
+      forEach(
+          client.genericKubernetesResources("ashlar.io/v1alpha1", "AshlarVolume"),
+          check::addRecord);
       forEach(client.persistentVolumes(), check::addVolume);
       forEach(client.pods().inAnyNamespace(), check::addPod);
       obstacle = check.obstacle();
@@ -64,11 +71,19 @@ final class UninstallCheckMain {
     } while (next != null && !next.isEmpty());
   }
 
+  void addRecord(GenericKubernetesResource record) {
+    if ("true".equals(record.getMetadata().getAnnotations().get("ashlar.io/allow-deletion"))) {
+      givenUp.add(record.get("status", "id"));
+    }
+  }
+
+  /** Must follow the records. */
   void addVolume(PersistentVolume volume) {
     ObjectReference claim = volume.getSpec().getClaimRef();
     if (claim != null
         && volume.getSpec().getCsi() != null
-        && Bindings.DRIVER.equals(volume.getSpec().getCsi().getDriver())) {
+        && Bindings.DRIVER.equals(volume.getSpec().getCsi().getDriver())
+        && !givenUp.contains(volume.getSpec().getCsi().getVolumeHandle())) {
       claims.add(claim.getNamespace() + "/" + claim.getName());
     }
   }

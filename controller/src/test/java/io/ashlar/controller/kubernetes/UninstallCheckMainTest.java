@@ -2,6 +2,7 @@ package io.ashlar.controller.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -50,6 +51,27 @@ final class UninstallCheckMainTest {
     } else {
       assertThat(check.obstacle()).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "no, true"})
+  void theAnnotationThatLiftsTheGuardsLiftsThisOne(String value, boolean refused) {
+    check.addRecord(
+        YAML.unmarshal(
+            "metadata: {annotations: {ashlar.io/allow-deletion: '%s'}}\nstatus: {id: vol-1}"
+                .formatted(value),
+            GenericKubernetesResource.class));
+    bind("ours", "csi: {driver: csi.ashlar.io, volumeHandle: vol-1}");
+    check.addPod(
+        YAML.unmarshal(
+            """
+            metadata: {namespace: shop, name: db}
+            spec: {nodeName: n1, volumes: [{name: data, persistentVolumeClaim: {claimName: ours}}]}
+            status: {phase: Running}
+            """,
+            Pod.class));
+
+    assertThat(check.obstacle().isPresent()).isEqualTo(refused);
   }
 
   private void bind(String claim, String source) {
