@@ -22,6 +22,7 @@ import io.ashlar.controller.internal.resource.DeclaredResources;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
+import io.ashlar.controller.internal.status.DeletedClaimFindings;
 import io.ashlar.controller.internal.status.DependencyFindings;
 import io.ashlar.controller.internal.status.DriverRegistrations;
 import io.ashlar.controller.internal.status.KeyFindings;
@@ -174,6 +175,7 @@ final class ControlPlane {
             new IntegrationTasks(config, backend, cluster, catalog, leader::leads, dependencies));
     keys = integrations.keys();
     volumesService = new VolumesService(metadata.volumes, nodes, storeClock, keys.cluster());
+    TrashPolicy trash = new TrashPolicy(config.automation().keepDeleted(), backend.claimObjects());
     services =
         Services.create(
             new Services.Ports(
@@ -182,7 +184,7 @@ final class ControlPlane {
                 parts.add(new VolumeWatch(metadata.volumes)),
                 backend.claims(),
                 keys,
-                new TrashPolicy(config.automation().keepDeleted(), backend.claimObjects()),
+                trash,
                 new Histories.Backups(catalog::withTerm, identity::id),
                 Optional.of(trustedTime)),
             config.times().callWait());
@@ -209,6 +211,10 @@ final class ControlPlane {
     backend.resources().ifPresent(it -> startDeclared(it, store, claims.orElseThrow()));
     status.include(() -> StartFindings.ofRefusals(clusterIds));
     status.include(integrations::findings);
+    claims.ifPresent(
+        it ->
+            status.includeForTenants(
+                new DeletedClaimFindings(cluster, it, services.histories(), trash)::of));
     reportDependencies();
     reportLogTails();
     reportStalls(claims);

@@ -24,6 +24,16 @@ final class RestoreNamespaceTest {
   }
 
   @Test
+  void aClaimIsReplacedOnlyAfterAConfirmation() throws IOException {
+    var result =
+        CannedCommands.run(folder, "backup restore-namespace shop", PLAN.formatted("replace"));
+
+    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.error()).contains("nothing was restored", "--yes");
+    assertThat(result.requests()).hasSize(1);
+  }
+
+  @Test
   void aDryRunOnlyPlans() throws IOException {
     var result =
         CannedCommands.run(

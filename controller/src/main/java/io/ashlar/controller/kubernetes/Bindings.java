@@ -19,7 +19,11 @@ final class Bindings implements AutoCloseable {
   private final Projection<Binding> bindings;
 
   private record Binding(
-      String name, VolumeId volume, ObjectReference claim, Optional<SecretReference> stageSecret) {}
+      String name,
+      VolumeId volume,
+      ObjectReference claim,
+      Optional<SecretReference> stageSecret,
+      boolean retained) {}
 
   Bindings(KubernetesClient client) {
     this.client = client;
@@ -37,7 +41,8 @@ final class Bindings implements AutoCloseable {
                     volume.getMetadata().getName(),
                     id,
                     claim,
-                    Optional.ofNullable(volume.getSpec().getCsi().getNodeStageSecretRef())));
+                    Optional.ofNullable(volume.getSpec().getCsi().getNodeStageSecretRef()),
+                    "Retain".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())));
   }
 
   /** Empty for a handle that Ashlar cannot have issued. */
@@ -58,6 +63,11 @@ final class Bindings implements AutoCloseable {
         .get(persistentVolume)
         .filter(it -> claimUid.equals(it.claim().getUid()))
         .map(Binding::volume);
+  }
+
+  /** From the cache. */
+  boolean isRetained(String persistentVolume) {
+    return bindings.get(persistentVolume).filter(Binding::retained).isPresent();
   }
 
   /** From the cache: the name of the volume's PersistentVolume. */

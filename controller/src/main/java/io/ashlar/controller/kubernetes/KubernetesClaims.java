@@ -14,7 +14,10 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -31,7 +34,8 @@ final class KubernetesClaims implements Claims, AutoCloseable {
   private final Cache<String, Metadata> deleted =
       CacheBuilder.newBuilder().maximumSize(10_000).expireAfterWrite(Duration.ofHours(1)).build();
 
-  private record Entry(String persistentVolume, String uid, ClaimState state, Metadata metadata) {}
+  private record Entry(
+      String persistentVolume, String uid, ClaimState state, Metadata metadata, boolean deleted) {}
 
   /** The labels and annotations that users and their tools have set. */
   record Metadata(Map<String, String> labels, Map<String, String> annotations) {
@@ -58,7 +62,14 @@ final class KubernetesClaims implements Claims, AutoCloseable {
     ObjectMeta meta = claim.getMetadata();
 
     return Optional.ofNullable(claim.getSpec().getVolumeName())
-        .map(volume -> new Entry(volume, meta.getUid(), ClaimStates.of(claim), Metadata.of(meta)));
+        .map(
+            volume ->
+                new Entry(
+                    volume,
+                    meta.getUid(),
+                    ClaimStates.of(claim),
+                    Metadata.of(meta),
+                    claim.isMarkedForDeletion()));
   }
 
   /** From the cache; also for an hour after this controller has seen the claim deleted. */
@@ -81,6 +92,18 @@ final class KubernetesClaims implements Claims, AutoCloseable {
         .all()
         .forEach(claim -> volume(claim).ifPresent(id -> bound.putIfAbsent(id, claim.state())));
     return bound;
+  }
+
+  @Override
+  public List<Deleted> deleted() {
+    List<Deleted> found = new ArrayList<>();
+    for (Entry claim : claims.all().filter(Entry::deleted).toList()) {
+      boolean retained = bindings.isRetained(claim.persistentVolume());
+      volume(claim)
+          .ifPresent(id -> found.add(new Deleted(id, claim.state().qualifiedName(), retained)));
+    }
+    found.sort(Comparator.comparing(Deleted::qualifiedName));
+    return found;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.ashlar.controller.internal.ports.ClaimSize;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.model.VolumeId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -11,6 +12,18 @@ import java.util.Optional;
 public interface Claims {
   /** From a cache; does not block. */
   Map<VolumeId, ClaimState> bound();
+
+  /**
+   * A claim that was deleted, and is still bound because pods use it.
+   *
+   * @param retained whether its volume will outlive it
+   */
+  record Deleted(VolumeId volume, String qualifiedName, boolean retained) {}
+
+  /** From a cache, by name. */
+  default List<Deleted> deleted() {
+    return List.of();
+  }
 
   /** A consistent read. Empty if the claim is no longer bound to the volume. */
   Optional<ClaimState> reread(VolumeId volume, ClaimState claim);

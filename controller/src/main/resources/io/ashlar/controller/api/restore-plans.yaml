@@ -37,7 +37,7 @@ components:
       required: [name, action, message]
       properties:
         name: {type: string}
-        action: {type: string, description: "backup or trash to restore it from there, keep if it exists, or blocked if a user has to decide."}
+        action: {type: string, description: "backup or trash to restore it from there, replace if it was created again while its data is in the trash, keep if it exists, or blocked if a user has to decide."}
         source: {type: string, description: "The id of the backup, or of the volume in the trash."}
         time: {type: string, format: date-time, description: Of the source's data.}
         storageClass: {type: string, description: The class that it had.}

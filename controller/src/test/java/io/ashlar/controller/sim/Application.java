@@ -23,6 +23,7 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -60,6 +61,10 @@ final class Application {
     timeline.note("applications", "");
     claims = List.of(site.newName(PREFIX), site.newName(PREFIX));
     group = site.newName("good");
+    // Its second volume starts empty on purpose.
+    Map<String, String> labels = Map.of("app", claims.getFirst(), "ashlar.io/restore-from", "none");
+    world.kubernetes.claimMetadata.put(
+        claims.getFirst(), new ClaimMetadata(labels, Map.of(), "ashlar", "", "{}", 0));
     deleted = create(claims.getFirst());
     backup = site.backUp(deleted);
     site.delete(deleted);

@@ -56,6 +56,8 @@ final class ModelKubernetes
 
   final Map<VolumeId, ClaimState> bindings = new TreeMap<>();
 
+  final List<Deleted> deletedClaims = new ArrayList<>();
+
   /** The nodes whose kubelet has not registered the driver. */
   final Set<NodeId> unregistered = new TreeSet<>();
 
@@ -282,6 +284,11 @@ final class ModelKubernetes
   @Override
   public Map<VolumeId, ClaimState> bound() {
     return bindings;
+  }
+
+  @Override
+  public List<Deleted> deleted() {
+    return deletedClaims;
   }
 
   @Override

@@ -272,11 +272,16 @@ final class ModelSite {
 
   /** As the provisioner does for a class with restore-from. */
   VolumeId provision(String claim, Map<String, String> parameters) {
+    Map<String, String> all = new TreeMap<>(Map.of("ashlar.io/restore-from", TARGET));
+    all.putAll(parameters);
+    return provisionAsGiven(claim, all);
+  }
+
+  VolumeId provisionAsGiven(String claim, Map<String, String> parameters) {
     CreateVolumeRequest.Builder builder =
         CreateVolumeRequest.newBuilder()
             .setName(newName(claim))
             .putParameters("ashlar.io/replicas", "1")
-            .putParameters("ashlar.io/restore-from", TARGET)
             .putParameters("csi.storage.k8s.io/pvc/namespace", NAMESPACE)
             .putParameters("csi.storage.k8s.io/pvc/name", claim)
             .putAllParameters(parameters);

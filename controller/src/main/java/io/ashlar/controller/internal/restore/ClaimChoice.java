@@ -4,6 +4,7 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.internal.history.Branch;
 import io.ashlar.controller.internal.history.ClaimHistory;
+import io.ashlar.controller.internal.history.EmptyStarts;
 import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.state.RefusedException;
@@ -52,7 +53,26 @@ record ClaimChoice(
           "its history has forked: its standby was promoted in cluster %s"
               .formatted(promoted.get().lineage().cluster()));
     }
-    return heads.stream().findFirst().map(this::newestOf);
+    if (heads.isEmpty()) {
+      return Optional.empty();
+    }
+    requireNothingPassedOver(heads.getFirst());
+    return Optional.of(newestOf(heads.getFirst()));
+  }
+
+  /** A volume that a tool created in place of a deleted one is the newest, and may be empty. */
+  void requireNothingPassedOver(Branch latest) {
+    List<Branch> passedOver = new EmptyStarts(history).passedOverBy(latest);
+    if (!passedOver.isEmpty()) {
+      throw undecided(
+          "its volume %s began without the data of %s"
+              .formatted(
+                  latest.volume(),
+                  passedOver.stream()
+                      .limit(OPTIONS_SHOWN)
+                      .map(it -> it.points().getLast().describe())
+                      .collect(Collectors.joining(", and of "))));
+    }
   }
 
   /** The same, if it needs no backup from outside the claim's target. */
@@ -95,6 +115,7 @@ record ClaimChoice(
             id,
             history.branches().stream().filter(it -> it.lineage().cluster().equals(id)).toList());
     if (ofCluster.heads().size() == 1) {
+      requireNothingPassedOver(ofCluster.heads().getFirst());
       return newestOf(ofCluster.heads().getFirst());
     }
     return history

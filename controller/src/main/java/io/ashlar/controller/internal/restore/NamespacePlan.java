@@ -24,12 +24,13 @@ public record NamespacePlan(List<Step> steps, List<String> warnings) {
   public enum Action {
     BACKUP,
     TRASH,
+    REPLACE,
     KEEP,
     BLOCKED
   }
 
   /**
-   * @param point present for BACKUP and TRASH
+   * @param point present for BACKUP, TRASH and REPLACE
    */
   public record Step(
       String claim,

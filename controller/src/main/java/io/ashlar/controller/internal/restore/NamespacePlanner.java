@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.history.Branch;
+import io.ashlar.controller.internal.history.EmptyStarts;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.location.Locations;
@@ -189,6 +190,20 @@ public record NamespacePlanner(
           .orElseThrow(
               () -> choice.undecided("its volume is not usable yet: see 'ashlar backup restores'"));
     }
+    Branch present = choice.history().branch(volume.id().value()).orElseThrow();
+    List<Branch> passedOver = new EmptyStarts(choice.history()).passedOverBy(present);
+    if (passedOver.size() == 1) {
+      RestorePoint former = passedOver.getFirst().points().getLast();
+      if (former.kind() == RestorePoint.Kind.TRASH) {
+        return new Step(
+            name,
+            Action.REPLACE,
+            Optional.of(former),
+            metadataOf(passedOver.getFirst(), former),
+            "it was created again without its data");
+      }
+    }
+    choice.requireNothingPassedOver(present);
     if (volume.spec().restore().isEmpty()
         && choice.history().heads().stream()
             .anyMatch(

@@ -47,11 +47,21 @@ public enum FindingCode {
       "The authority has under 90 days left, or another certificate under 14.",
       "Replace the authority or the API's certificate. For a daemon's, check its clock and log.",
       "troubleshooting.md#a-certificate-expires"),
+  CLAIM_DELETED(
+      "A claim was deleted, and lasts only while its pods run. Kubernetes cannot cancel that.",
+      "To keep the data, delete the pods, and run `ashlar trash restore --replace`. If the volume"
+          + " has no trash, set its `keep-deleted` first.",
+      "restore.md#a-claim-was-deleted-or-created-again"),
   CLAIM_FORKED(
       "A claim's restore-from target has backups of it that its volume does not descend from.",
       "Create the claim again and choose them, or keep its data with `ashlar volume"
           + " acknowledge-fork`.",
       "restore.md#choose-at-a-fork"),
+  CLAIM_RECREATED(
+      "A claim was deleted and created again with a new volume, while its data is in the trash.",
+      "Run `ashlar trash restore --replace` before that volume expires. If the empty start was"
+          + " intended, label the claim `ashlar.io/restore-from=none`.",
+      "restore.md#a-claim-was-deleted-or-created-again"),
   CLOCK_SKEW(
       "A node's clock differs from the controller's by over a minute. A large difference makes"
           + " certificates invalid.",

@@ -51,6 +51,8 @@ public final class StatusService {
   private final Supplier<List<NodeId>> unguarded;
   private final Supplier<List<VolumeRecord>> filling;
   private final List<Supplier<List<Finding>>> sources = new CopyOnWriteArrayList<>();
+  private final List<Function<Predicate<VolumeRecord>, List<Finding>>> tenantSources =
+      new CopyOnWriteArrayList<>();
   private volatile Predicate<NodeId> lockedOut = _ -> false;
   private volatile Supplier<List<Operation>> stalled = List::of;
   private volatile Supplier<Map<VolumeId, FileSystemUse>> fullFileSystems = Map::of;
@@ -80,6 +82,12 @@ public final class StatusService {
   /** Call before the first report. */
   public void include(Supplier<List<Finding>> findings) {
     sources.add(findings);
+  }
+
+  /** The same, for findings that name only the volumes that a predicate lets the caller see. */
+  public void includeForTenants(Function<Predicate<VolumeRecord>, List<Finding>> findings) {
+    tenantSources.add(findings);
+    include(() -> findings.apply(_ -> true));
   }
 
   /** Names the unreachable nodes whose absence an included finding explains. */
@@ -142,6 +150,7 @@ public final class StatusService {
         .ifPresent(findings::add);
     backups.ifPresent(
         it -> findings.addAll(new HistoryFindings(cluster, it, records, name).ofVolumes()));
+    tenantSources.forEach(it -> findings.addAll(it.apply(visible)));
     findings.addAll(ManifestFindings.of(records, name));
     findings.addAll(CounterFindings.of(records, name));
     findings.addAll(new MountFindings(cluster, name).forTenant(records));
@@ -420,6 +429,13 @@ public final class StatusService {
     }
     if (volumes.stream().anyMatch(it -> it.assessed().loss().acknowledged())) {
       return "All replicas are in sync, but some blocks were lost.";
+    }
+    if (findings.stream()
+        .anyMatch(
+            it ->
+                it.kind() == FindingCode.CLAIM_DELETED
+                    || it.kind() == FindingCode.CLAIM_RECREATED)) {
+      return "The data of deleted claims is at risk.";
     }
     if (!volumes.isEmpty()) {
       return "Data is safe: all replicas are in sync.";

@@ -39,7 +39,7 @@ final class TrashFindings {
         .toList();
   }
 
-  private static boolean isDamaged(HealthReport health) {
+  static boolean isDamaged(HealthReport health) {
     return health.available() == 0 || health.has(VolumeFault.Kind.DATA_LOST);
   }
 

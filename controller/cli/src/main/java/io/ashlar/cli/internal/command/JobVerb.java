@@ -26,6 +26,10 @@ public abstract class JobVerb extends Verb {
       description = "Show progress until the work has ended. Default: true.")
   private boolean wait;
 
+  protected final boolean waits() {
+    return wait;
+  }
+
   /**
    * Asks, begins a replacement and follows it. False, with nothing done, if the claim has no
    * volume.

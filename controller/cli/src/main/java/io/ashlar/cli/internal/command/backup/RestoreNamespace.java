@@ -2,20 +2,26 @@ package io.ashlar.cli.internal.command.backup;
 
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.NewReplacement;
 import io.ashlar.cli.internal.client.generated.NewRestore;
+import io.ashlar.cli.internal.client.generated.Operation;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.PlannedClaim;
 import io.ashlar.cli.internal.client.generated.Restore;
 import io.ashlar.cli.internal.client.generated.RestorePlan;
 import io.ashlar.cli.internal.client.generated.RestorePlanRequest;
 import io.ashlar.cli.internal.client.generated.TrashRestore;
+import io.ashlar.cli.internal.command.Confirmation;
+import io.ashlar.cli.internal.command.OperationWait;
 import io.ashlar.cli.internal.view.PlannedClaimView;
 import io.ashlar.cli.internal.view.Terminal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,7 +33,8 @@ import picocli.CommandLine.Parameters;
       "Restores a namespace's missing claims with their labels, annotations and class, so that"
           + " operators and Helm adopt them.",
       "Each gets its newest data, from a backup or the trash. Run it before you apply the"
-          + " manifests, and repeat it to resume.",
+          + " manifests, and repeat it to resume. A claim that was already created again gets its"
+          + " data back from the trash, after a confirmation.",
       "Example: ashlar backup restore-namespace shop"
     })
 final class RestoreNamespace extends RestoreCommands.RestoreVerb {
@@ -76,6 +83,8 @@ final class RestoreNamespace extends RestoreCommands.RestoreVerb {
   @Option(names = "--dry-run", description = "Only show what each claim would get.")
   private boolean dryRun;
 
+  @Mixin private Confirmation confirmation;
+
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
     RestorePlan plan =
@@ -96,13 +105,48 @@ final class RestoreNamespace extends RestoreCommands.RestoreVerb {
     if (dryRun) {
       return;
     }
+    List<PlannedClaim> recreated =
+        plan.claims().stream().filter(it -> it.action().equals("replace")).toList();
+    if (!recreated.isEmpty()) {
+      confirmation.require(
+          Terminal.printable(
+              "The pods of %s are restarted, and the present volumes go to the trash. Continue?"
+                  .formatted(
+                      recreated.stream()
+                          .map(PlannedClaim::name)
+                          .collect(Collectors.joining(", ")))),
+          "nothing was restored");
+    }
     List<Restore> started = new ArrayList<>();
     for (PlannedClaim claim : plan.claims()) {
       start(api, claim).ifPresent(started::add);
     }
-    notes().println("All claims exist, so you can apply the manifests. Pods wait for their data.");
+    replaceAll(api, recreated);
+    if (plan.claims().stream().allMatch(it -> it.action().equals("keep"))) {
+      notes().println("Nothing was restored: all claims exist.");
+    } else {
+      notes()
+          .println("All claims exist, so you can apply the manifests. Pods wait for their data.");
+    }
     for (Restore restore : started) {
       var _ = await(api, restore);
+    }
+  }
+
+  /** Begins all before it waits, so that a pod does not run with only some of its old volumes. */
+  private void replaceAll(Api api, List<PlannedClaim> claims) throws Failure, InterruptedException {
+    List<Operation> begun = new ArrayList<>();
+    for (PlannedClaim claim : claims) {
+      begun.add(
+          api.call(
+              Operations.replaceClaimData(
+                  NewReplacement.builder()
+                      .trashed(claim.source().orElseThrow())
+                      .claim(namespace + "/" + claim.name())
+                      .build())));
+    }
+    for (Operation operation : begun) {
+      var _ = new OperationWait(api, notes()).until(operation, _ -> !waits());
     }
   }
 
@@ -110,14 +154,14 @@ final class RestoreNamespace extends RestoreCommands.RestoreVerb {
   private void requireDecided(RestorePlan plan) throws Failure {
     List<String> blocked =
         plan.claims().stream()
-            .filter(it -> !Set.of("backup", "trash", "keep").contains(it.action()))
+            .filter(it -> !Set.of("backup", "trash", "replace", "keep").contains(it.action()))
             .map(PlannedClaim::name)
             .toList();
     if (!blocked.isEmpty()) {
       throw failure(
           "nothing was restored, because these claims need a decision",
           String.join(", ", blocked),
-          "See 'ashlar volume history %s/CLAIM'. Then use --exclude, --from-cluster or --backups-only, or restore the claim with 'ashlar backup restore'."
+          "See 'ashlar volume history %s/CLAIM'. Then use --exclude, --from-cluster or --backups-only, or restore the claim with 'ashlar trash restore ID --replace' or 'ashlar backup restore'."
               .formatted(namespace));
     }
   }
