@@ -30,17 +30,23 @@ final class Installation {
     install(kube.top());
   }
 
-  /** The chart of a source tree, with values as for helm's {@code --set}. */
+  /**
+   * The chart of a source tree, with values as for helm's {@code --set}. Its class has two copies,
+   * as in earlier releases, which leaves the third worker as a spare for rebuilds and drains.
+   */
   void install(Path tree, String... values) throws IOException, InterruptedException {
     long start = System.nanoTime();
-    String tag = tree.equals(kube.top()) ? "" : ",node.tag=" + oldTag + "$(NODE_NAME)";
+    String ofRelease =
+        tree.equals(kube.top())
+            ? ",storageClass.replicas=1"
+            : ",node.tag=" + oldTag + "$(NODE_NAME)";
     kube.helm(
         "install",
         "ashlar",
         tree.resolve("deploy/helm/ashlar").toString(),
         "--set",
         "pool.fileSize=6G"
-            + tag
+            + ofRelease
             + frontEnd(tree)
             + Stream.of(values).map(each -> "," + each).collect(Collectors.joining()));
     awaitReady();

@@ -51,7 +51,26 @@ final class Volumes {
         volume + " has " + copies + " in sync", seconds, () -> copies(volume).equals(copies));
   }
 
+  /** Purges it once it is in the trash. */
   void awaitGone(String volume, long seconds) throws IOException, InterruptedException {
-    kube.await(volume + " is deleted", seconds, () -> id(volume).isEmpty());
+    kube.await(
+        volume + " is deleted",
+        seconds,
+        () -> {
+          if (!field(volume, ".status.record.trash").isEmpty()) {
+            kube.kubectl(
+                "exec",
+                "deployment/ashlar-controller",
+                "-c",
+                "controller",
+                "--",
+                "ashlar",
+                "trash",
+                "purge",
+                volume,
+                "--yes");
+          }
+          return id(volume).isEmpty();
+        });
   }
 }

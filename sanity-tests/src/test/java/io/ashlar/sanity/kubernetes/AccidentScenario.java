@@ -45,7 +45,7 @@ abstract class AccidentScenario extends KubernetesScenario {
   }
 
   final void install() throws Exception {
-    installation.install(kube.top(), warmUpOnlyIfLarge("pool.fileSize=2G,trash.keepDeleted=24h"));
+    installation.install(kube.top(), warmUpOnlyIfLarge("pool.fileSize=2G"));
     Database.loadImage(kube, offsite);
   }
 

@@ -96,16 +96,29 @@ record Database(Kube kube, String name) {
         : List.of();
   }
 
+  Set<String> committed() throws IOException {
+    Set<String> ids = new HashSet<>();
+    for (String node : Kube.NODES) {
+      ids.addAll(committedOn(node));
+    }
+    return ids;
+  }
+
+  Set<String> rows() throws Exception {
+    return Set.copyOf(exec("psql -h /tmp -U postgres -At -c 'select id from t'").lines().toList());
+  }
+
+  void checkIntegrity() throws Exception {
+    exec("pg_amcheck -h /tmp -U postgres --install-missing --heapallindexed postgres");
+  }
+
   /** Returns the number of committed transactions, all of which are there. */
   int verify() throws Exception {
-    Set<String> missing = new HashSet<>();
-    for (String node : Kube.NODES) {
-      missing.addAll(committedOn(node));
-    }
+    Set<String> missing = committed();
     int committed = missing.size();
-    exec("psql -h /tmp -U postgres -At -c 'select id from t'").lines().forEach(missing::remove);
+    missing.removeAll(rows());
     assertThat(missing).as("committed rows that are missing").isEmpty();
-    exec("pg_amcheck -h /tmp -U postgres --install-missing --heapallindexed postgres");
+    checkIntegrity();
     return committed;
   }
 

@@ -194,7 +194,6 @@ final class FluxTest extends FluxScenario {
               extraEnv: [{name: ASHLAR_RECORD_AFTER, value: 1d}, {name: ASHLAR_TIER, value: "1"}]
             pool: {fileSize: 6G}
             featureLevelSoak: 10s
-            uninstallProtection: {enabled: true}
         """
             .formatted(chart));
   }

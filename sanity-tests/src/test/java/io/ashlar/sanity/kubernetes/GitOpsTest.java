@@ -57,7 +57,7 @@ final class GitOpsTest extends KubernetesScenario {
 
     verify(writer);
     writer.verifyNoError();
-    volumes.awaitInSync(writer.volume(), "2/2", SETTLE.toSeconds());
+    volumes.awaitInSync(writer.volume(), "3/3", SETTLE.toSeconds());
     writer.delete();
   }
 
@@ -122,23 +122,11 @@ final class GitOpsTest extends KubernetesScenario {
         patches:
           - target: {kind: DaemonSet, name: ashlar-node}
             patch: |
-              - {op: replace, path: /spec/template/spec/containers/0/args/%d, value: "--disk-size=6G"}
+              - {op: add, path: /spec/template/spec/containers/0/args/-, value: "--disk-size=6G"}
               - {op: add, path: /spec/template/spec/containers/0/args/-, value: "--front-end=fuse"}
         """
-            .formatted(
-                folder.relativize(kube.top().resolve("deploy/examples/kustomize")),
-                nodeArgument("--disk-size=")));
+            .formatted(folder.relativize(kube.top().resolve("deploy/examples/kustomize"))));
     return folder.toString();
-  }
-
-  private int nodeArgument(String prefix) throws Exception {
-    return Files.readAllLines(kube.top().resolve("deploy/manifests/ashlar.yaml")).stream()
-        .map(String::strip)
-        .dropWhile(line -> !line.equals("- node"))
-        .filter(line -> line.startsWith("- "))
-        .takeWhile(line -> !line.startsWith("- " + prefix))
-        .toList()
-        .size();
   }
 
   /** Its pod templates differ from the overlay's, so applying it replaces every daemon. */

@@ -45,6 +45,7 @@ final class InstallDefaultsTest extends KubernetesScenario {
 
     reinstallWithoutWorker1(values);
     assertThat(key()).isEqualTo(backup);
+    kube.kubectl("annotate", KEY, "ashlar.io/allow-deletion=true");
     kube.kubectl("delete", KEY);
     scale(encrypted, 1);
     await(

@@ -31,7 +31,7 @@ final class MetadataLossTest extends KubernetesScenario {
 
     String crds = kube.top().resolve("deploy/helm/ashlar/crds").toString();
     assertThatThrownBy(() -> kube.kubectl("delete", "-f", crds))
-        .hasMessageContaining("Ashlar volumes exist");
+        .hasMessageContaining("volumes depend on the metadata");
     kube.kubectl("annotate", "-f", crds, "ashlar.io/allow-deletion=true");
     kube.kubectl("delete", "-f", crds);
 

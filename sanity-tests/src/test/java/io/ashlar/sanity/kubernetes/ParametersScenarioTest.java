@@ -163,8 +163,9 @@ final class ParametersScenarioTest extends KubernetesScenario {
             .formatted(name, parameters, extra));
   }
 
+  /** With two copies, so that placement has a choice among the three workers. */
   private void claim(String name, String parameters, String extra) throws Exception {
-    storageClass(name, parameters, extra);
+    storageClass(name, "ashlar.io/replicas: '1', " + parameters, extra);
     kube.apply(
         """
         apiVersion: v1

@@ -40,6 +40,7 @@ abstract class RealNodeScenario extends KubernetesScenario {
         new ArrayList<>(
             List.of(
                 "pool.fileSize=2G",
+                "storageClass.replicas=1",
                 "controller.nodeSelector.cpu=native",
                 "node.nodeSelector.storage=ashlar",
                 "node.busyPolling=false"));

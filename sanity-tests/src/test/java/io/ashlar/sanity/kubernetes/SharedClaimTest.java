@@ -158,6 +158,7 @@ final class SharedClaimTest extends KubernetesScenario {
         provisioner: csi.ashlar.io
         parameters:
           ashlar.io/encryption: "true"
+          ashlar.io/replicas: "1"
           csi.storage.k8s.io/provisioner-secret-name: ashlar-encryption
           csi.storage.k8s.io/provisioner-secret-namespace: default
           csi.storage.k8s.io/node-stage-secret-name: ashlar-encryption

@@ -1,0 +1,57 @@
+package io.ashlar.sanity.kubernetes;
+
+import static io.ashlar.sanity.cluster.Report.say;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+
+/** Base of the scenarios that install the chart as the README does, with no values. */
+abstract class DefaultsScenario extends KubernetesScenario {
+  final String chart = kube.top().resolve("deploy/helm/ashlar").toString();
+
+  /** Also makes the namespace kubectl's default. */
+  final void installIn(String namespace) throws Exception {
+    List<String> command =
+        new ArrayList<>(
+            List.of("install", "ashlar", chart, "--namespace", namespace, "--create-namespace"));
+    forcedValues().forEach(it -> command.add("--set=" + it));
+    kube.helm(command.toArray(String[]::new));
+    kube.kubectl("config", "set-context", "--current", "--namespace", namespace);
+    installation.awaitReady();
+  }
+
+  /** What the test machine forces. An NBD or ublk device would outlive a node of namespaces. */
+  private static List<String> forcedValues() {
+    List<String> values = new ArrayList<>();
+    if (!LARGE_COUNTS) {
+      values.add(NO_WARM_UP);
+    }
+    if (Files.exists(Path.of("/dev/nbd0")) || Files.exists(Path.of("/dev/ublk-control"))) {
+      values.add("node.frontEnd=fuse");
+    }
+    return values;
+  }
+
+  /** Returns the output of a command that must fail. */
+  static String refusal(ThrowingCallable command) {
+    Throwable refused = catchThrowable(command);
+    assertThat(refused).as("the refusal").isInstanceOf(IOException.class);
+    say(refused.getMessage());
+    return refused.getMessage();
+  }
+
+  /** Runs a finding's command, and confirms it. */
+  final void follow(JsonNode finding) throws Exception {
+    say(finding.path("message").asText() + "\n$ " + finding.path("command").asText());
+    say(
+        ashlar(
+            (finding.path("command").asText().replaceFirst("ashlar ", "") + " --yes").split(" ")));
+  }
+}
