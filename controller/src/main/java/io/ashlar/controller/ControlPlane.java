@@ -29,6 +29,7 @@ import io.ashlar.controller.internal.status.KeyFindings;
 import io.ashlar.controller.internal.status.MetadataStatus;
 import io.ashlar.controller.internal.status.StartFindings;
 import io.ashlar.controller.internal.status.StatusService;
+import io.ashlar.controller.internal.status.WaitingPodFindings;
 import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.keys.WrappingKeys;
@@ -211,6 +212,7 @@ final class ControlPlane {
     backend.resources().ifPresent(it -> startDeclared(it, store, claims.orElseThrow()));
     status.include(() -> StartFindings.ofRefusals(clusterIds));
     status.include(integrations::findings);
+    backend.orchestrator().ifPresent(this::reportWaitingPods);
     claims.ifPresent(
         it ->
             status.includeForTenants(
@@ -256,6 +258,13 @@ final class ControlPlane {
         .every(StallDetector.INTERVAL, "stalled-operations", detector::step);
     status.includeStalls(detector::stalled);
     metrics.showStalls(detector::stalled);
+  }
+
+  private void reportWaitingPods(Orchestrator orchestrator) {
+    WaitingPodFindings pods =
+        new WaitingPodFindings(cluster, orchestrator.workloads(), orchestrator.claims());
+    status.includeForTenants(pods::ofAttachments);
+    status.include(pods::ofProvisioning);
   }
 
   private void reportRegistrations(Machines machines) {

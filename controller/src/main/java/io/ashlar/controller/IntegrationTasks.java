@@ -19,6 +19,7 @@ import io.ashlar.keys.KeySources;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,9 +105,14 @@ final class IntegrationTasks implements AutoCloseable {
   }
 
   List<Finding> findings() {
-    return spread.flatMap(ControllerSpread::sharedNode).stream()
-        .map(ControllerFindings::ofSharedNode)
-        .toList();
+    List<Finding> findings = new ArrayList<>();
+    spread
+        .flatMap(ControllerSpread::sharedNode)
+        .ifPresent(node -> findings.add(ControllerFindings.ofSharedNode(node)));
+    if (placement.isPresent() && placement.get().isNeverCalled()) {
+      findings.add(ControllerFindings.ofUncalledWebhook());
+    }
+    return findings;
   }
 
   Optional<KeyCopies> keyCopies() {
@@ -123,6 +129,7 @@ final class IntegrationTasks implements AutoCloseable {
 
   private void maintain(PodPlacement pods, BooleanSupplier mayDelete) {
     periodic.every(OFTEN, "webhook-authority", pods::publishAuthority);
+    periodic.every(OFTEN, "webhook-probe", pods::probe);
     periodic.every(HOURLY, "webhook-certificate", pods.server()::renewCertificate);
     periodic.every(
         OFTEN,

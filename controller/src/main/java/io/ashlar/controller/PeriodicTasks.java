@@ -1,6 +1,7 @@
 package io.ashlar.controller;
 
 import io.ashlar.controller.failover.DeadMountRestarts;
+import io.ashlar.controller.failover.DeletedNodeAttachments;
 import io.ashlar.controller.failover.NodeLossDetector;
 import io.ashlar.controller.failover.PodFailover;
 import io.ashlar.controller.health.HealthMonitor;
@@ -218,6 +219,10 @@ final class PeriodicTasks {
           TICK,
           "dead-mounts",
           new DeadMountRestarts(cluster, ports.workloads(), events, clock)::step);
+      term.every(
+          TICK.multipliedBy(2),
+          "deleted-nodes",
+          new DeletedNodeAttachments(cluster, ports.machines(), ports.workloads())::step);
     }
     ports
         .machines()

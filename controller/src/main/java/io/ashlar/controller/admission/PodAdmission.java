@@ -17,6 +17,9 @@ public final class PodAdmission {
   private static final Logger log = LoggerFactory.getLogger(PodAdmission.class);
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
+  /** The refusal of a controller's dry run, which shows that the API server calls the webhook. */
+  public static final int PROBE_STATUS = 412;
+
   /** Looks claims up in caches. */
   public interface Claims {
     /** The nodes to prefer for a claim, possibly none; empty if the claim is not Ashlar's. */
@@ -39,6 +42,11 @@ public final class PodAdmission {
   String review(byte[] body) throws IOException {
     AdmissionReview review = AdmissionReview.parse(body);
     JsonNode request = review.request();
+    if (request.path("dryRun").asBoolean()
+        && request.at("/kind/group").asText().equals("ashlar.io")) {
+      review.deny(PROBE_STATUS, "the webhook is reachable");
+      return review.reply().toString();
+    }
     ObjectNode response = review.reply().withObjectProperty("response");
     JsonNode spec = request.at("/object/spec");
     try {

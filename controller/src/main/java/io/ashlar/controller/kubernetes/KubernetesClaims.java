@@ -26,6 +26,9 @@ import java.util.Optional;
  * if the PersistentVolume names it too.
  */
 final class KubernetesClaims implements Claims, AutoCloseable {
+  /** In place of a PersistentVolume's name, while Ashlar provisions it. */
+  private static final String UNBOUND = "";
+
   private final KubernetesClient client;
   private final Bindings bindings;
   private final Projection<Entry> claims;
@@ -61,7 +64,11 @@ final class KubernetesClaims implements Claims, AutoCloseable {
   private static Optional<Entry> entry(PersistentVolumeClaim claim) {
     ObjectMeta meta = claim.getMetadata();
 
+    boolean ours =
+        Bindings.DRIVER.equals(
+            meta.getAnnotations().get("volume.kubernetes.io/storage-provisioner"));
     return Optional.ofNullable(claim.getSpec().getVolumeName())
+        .or(() -> ours ? Optional.of(UNBOUND) : Optional.empty())
         .map(
             volume ->
                 new Entry(
@@ -104,6 +111,11 @@ final class KubernetesClaims implements Claims, AutoCloseable {
     }
     found.sort(Comparator.comparing(Deleted::qualifiedName));
     return found;
+  }
+
+  @Override
+  public boolean isProvisioning(String claim) {
+    return claims.get(claim).filter(it -> it.persistentVolume().equals(UNBOUND)).isPresent();
   }
 
   @Override

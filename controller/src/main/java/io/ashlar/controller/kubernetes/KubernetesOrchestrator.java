@@ -17,6 +17,7 @@ public final class KubernetesOrchestrator implements AutoCloseable {
   private final KubernetesMachines machines;
   private final Bindings bindings;
   private final KubernetesClaims claims;
+  private final KubernetesWorkloads workloads;
   private final Optional<KubernetesDrainGuards> guards;
   private final KubernetesEvents events;
   private final Orchestrator ports;
@@ -69,13 +70,9 @@ public final class KubernetesOrchestrator implements AutoCloseable {
         guardTemplate.map(
             name -> new KubernetesDrainGuards(client, namespace, name, machines::taints));
     events = new KubernetesEvents(client, bindings);
+    workloads = new KubernetesWorkloads(client, bindings);
     ports =
-        new Orchestrator(
-            machines,
-            new KubernetesWorkloads(client, bindings),
-            guards.map(DrainGuards.class::cast),
-            events,
-            claims);
+        new Orchestrator(machines, workloads, guards.map(DrainGuards.class::cast), events, claims);
   }
 
   public Orchestrator ports() {
@@ -104,6 +101,7 @@ public final class KubernetesOrchestrator implements AutoCloseable {
   public void close() {
     events.close();
     guards.ifPresent(KubernetesDrainGuards::close);
+    workloads.close();
     claims.close();
     bindings.close();
     machines.close();

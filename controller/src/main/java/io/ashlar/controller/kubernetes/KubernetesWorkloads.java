@@ -3,6 +3,7 @@ package io.ashlar.controller.kubernetes;
 import static java.net.HttpURLConnection.HTTP_CONFLICT;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 
+import io.ashlar.controller.orchestrator.PendingPod;
 import io.ashlar.controller.orchestrator.Workload;
 import io.ashlar.controller.orchestrator.Workloads;
 import io.ashlar.controller.state.Sha256;
@@ -24,16 +25,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@link Workloads} from Pods, VolumeAttachments and the status of Nodes. */
-final class KubernetesWorkloads implements Workloads {
+final class KubernetesWorkloads implements Workloads, AutoCloseable {
   /** Of our volumes in the status of a Node. */
   static final String VOLUME_PREFIX = "kubernetes.io/csi/" + Bindings.DRIVER + "^";
 
   private final KubernetesClient client;
   private final Bindings bindings;
+  private final Projection<PendingPod> pending;
 
   KubernetesWorkloads(KubernetesClient client, Bindings bindings) {
     this.client = client;
     this.bindings = bindings;
+    this.pending =
+        new Projection<>(
+            client,
+            client.pods().inAnyNamespace().withField("status.phase", "Pending"),
+            Pods::pending);
+  }
+
+  @Override
+  public List<PendingPod> pending() {
+    return pending.all().toList();
+  }
+
+  @Override
+  public void close() {
+    pending.close();
   }
 
   @Override

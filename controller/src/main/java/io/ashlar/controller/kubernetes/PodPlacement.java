@@ -31,6 +31,7 @@ public final class PodPlacement implements AutoCloseable {
   private volatile String caBundle;
   private final CachedClaims claims;
   private final WebhookServer server;
+  private final PlacementProbe probe;
   private final Optional<StrandedPods> stranded;
   private final Optional<KubernetesDrainGuards> guards;
 
@@ -58,6 +59,7 @@ public final class PodPlacement implements AutoCloseable {
       Optional<KubernetesDrainGuards> guards) {
     this.client = client;
     this.guards = guards;
+    probe = new PlacementProbe(client);
     caBundle = bundle(List.of(authority.certificate()));
     claims = new CachedClaims(client, locations);
     stranded =
@@ -112,6 +114,15 @@ public final class PodPlacement implements AutoCloseable {
       configuration.patch(
           PatchContext.of(PatchType.JSON), client.getKubernetesSerialization().asJson(patch));
     }
+  }
+
+  /** See {@link PlacementProbe}. */
+  public void probe() {
+    probe.step();
+  }
+
+  public boolean isNeverCalled() {
+    return probe.isNeverCalled();
   }
 
   /** See {@link StrandedPods}. */

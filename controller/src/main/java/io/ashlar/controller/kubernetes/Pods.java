@@ -1,10 +1,13 @@
 package io.ashlar.controller.kubernetes;
 
+import io.ashlar.controller.orchestrator.PendingPod;
 import io.ashlar.controller.orchestrator.Workload;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -59,6 +62,28 @@ final class Pods {
                 foreign,
                 fencing(meta),
                 meta.getDeletionTimestamp() != null));
+  }
+
+  /** Of a pod in the phase Pending. Empty if it has no claim, or is being deleted. */
+  static Optional<PendingPod> pending(Pod pod) {
+    List<String> claims =
+        pod.getSpec().getVolumes().stream().flatMap(it -> claimName(pod, it).stream()).toList();
+    if (claims.isEmpty() || pod.isMarkedForDeletion()) {
+      return Optional.empty();
+    }
+    String since =
+        pod.getStatus().getConditions().stream()
+            .filter(it -> it.getType().equals("PodScheduled") && it.getStatus().equals("True"))
+            .flatMap(it -> Stream.ofNullable(it.getLastTransitionTime()))
+            .findFirst()
+            .orElse(pod.getMetadata().getCreationTimestamp());
+    return Optional.of(
+        new PendingPod(
+            pod.getMetadata().getNamespace(),
+            pod.getMetadata().getName(),
+            Optional.ofNullable(pod.getSpec().getNodeName()).map(NodeId::new),
+            claims,
+            Instant.parse(since).toEpochMilli()));
   }
 
   static boolean hasTerminated(Pod pod) {

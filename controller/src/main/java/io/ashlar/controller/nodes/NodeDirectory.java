@@ -480,10 +480,15 @@ public final class NodeDirectory implements NodeLiveness {
     return heard.containsKey(id) && machine(id).isPresent();
   }
 
+  /** Removed from the orchestrator, whether or not its daemon still runs. */
+  public boolean lacksMachine(NodeId id) {
+    return machine(id).isEmpty() && isOrchestrated();
+  }
+
   /** Unreachable and removed from the orchestrator, so not worth waiting for. */
   @Override
   public boolean isDeleted(NodeId id) {
-    return !isReachable(id) && machine(id).isEmpty() && isOrchestrated();
+    return !isReachable(id) && lacksMachine(id);
   }
 
   @Override

@@ -25,6 +25,11 @@ public interface Claims {
     return List.of();
   }
 
+  /** Whether Ashlar has been asked for this NAMESPACE/NAME's volume, and not bound it yet. */
+  default boolean isProvisioning(String claim) {
+    return false;
+  }
+
   /** A consistent read. Empty if the claim is no longer bound to the volume. */
   Optional<ClaimState> reread(VolumeId volume, ClaimState claim);
 

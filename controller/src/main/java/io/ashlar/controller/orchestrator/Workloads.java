@@ -9,6 +9,11 @@ import java.util.Set;
 public interface Workloads {
   List<Workload> on(NodeId node);
 
+  /** From a cache; does not block. */
+  default List<PendingPod> pending() {
+    return List.of();
+  }
+
   /** Deletes a pod with its grace period. */
   void restart(Workload pod);
 

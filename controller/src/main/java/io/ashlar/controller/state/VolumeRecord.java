@@ -456,6 +456,11 @@ public record VolumeRecord(
     return membership.generationOf(node) != Membership.NOT_ATTACHED;
   }
 
+  /** Whether the node's pods can use it: of a shared volume the clients', and not the server's. */
+  public boolean isPublishedOn(NodeId node) {
+    return shared() ? Share.of(this).client(node).isPresent() : usedBy(node);
+  }
+
   /** Of a multi-attached volume, only the coordinator's node; see {@link #usedBy}. */
   public boolean attachedTo(NodeId node) {
     return membership.attachment().map(at -> at.node().equals(node)).orElse(false);

@@ -74,6 +74,19 @@ final class LabelSyncTest {
   }
 
   @Test
+  void aLimitEndsWithItsLabel() {
+    String limit = "ashlar.io/iops-limit";
+    label(Map.of());
+    assertThat(label(Map.of(limit, "100")).settings()).containsEntry(limit, "100");
+    assertThat(label(Map.of()).settings()).doesNotContainKey(limit);
+    assertThat(bench.kube.reasons()).containsExactly("LabelsApplied", "LabelsApplied");
+
+    label(Map.of(limit, "100"));
+    bench.change(it -> it.withSpec(it.spec().withSettings(Map.of(limit, "300"))));
+    assertThat(label(Map.of()).settings()).as("a later change").containsEntry(limit, "300");
+  }
+
+  @Test
   void labelsFromBeforeAnUpgradeAreNotApplied() {
     bench.featureLevel = 1;
     assertThat(label(Map.of(REPLICAS, "0")).claim()).isEmpty();

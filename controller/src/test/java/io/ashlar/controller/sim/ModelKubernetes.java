@@ -8,6 +8,7 @@ import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.orchestrator.Machines;
 import io.ashlar.controller.orchestrator.Orchestrator;
+import io.ashlar.controller.orchestrator.PendingPod;
 import io.ashlar.controller.orchestrator.Workload;
 import io.ashlar.controller.orchestrator.Workloads;
 import io.ashlar.controller.placement.PlacementRequest;
@@ -57,6 +58,16 @@ final class ModelKubernetes
   final Map<VolumeId, ClaimState> bindings = new TreeMap<>();
 
   final List<Deleted> deletedClaims = new ArrayList<>();
+
+  /** The machines whose Node was deleted, whether or not they run. */
+  final Set<NodeId> deletedNodes = new TreeSet<>();
+
+  /** Pods that only a test moves. */
+  final Map<NodeId, Workload> otherPods = new TreeMap<>();
+
+  final List<PendingPod> pendingPods = new ArrayList<>();
+  final Set<String> provisioning = new TreeSet<>();
+  final Set<VolumeId> forciblyDetached = new TreeSet<>();
 
   /** The nodes whose kubelet has not registered the driver. */
   final Set<NodeId> unregistered = new TreeSet<>();
@@ -111,7 +122,7 @@ final class ModelKubernetes
 
   @Override
   public Optional<Machine> cached(NodeId id) {
-    return Optional.ofNullable(world.nodes.get(id))
+    return Optional.ofNullable(deletedNodes.contains(id) ? null : world.nodes.get(id))
         .map(
             node ->
                 new Machine(
@@ -168,7 +179,7 @@ final class ModelKubernetes
   public List<Workload> on(NodeId node) {
     request();
     return Stream.concat(
-            claimPods(node).stream(),
+            Stream.concat(claimPods(node).stream(), Stream.ofNullable(otherPods.get(node))),
             launchers.stream()
                 .filter(it -> it.wanted && it.node.id.equals(node) && !hidden.contains(node))
                 .map(ModelLauncher::workload))
@@ -226,7 +237,19 @@ final class ModelKubernetes
 
   /** The model's attacher unpublishes as soon as the pod is gone. */
   @Override
-  public void forceDetach(NodeId node, Set<VolumeId> volumes) {}
+  public void forceDetach(NodeId node, Set<VolumeId> volumes) {
+    forciblyDetached.addAll(volumes);
+  }
+
+  @Override
+  public List<PendingPod> pending() {
+    return pendingPods;
+  }
+
+  @Override
+  public boolean isProvisioning(String claim) {
+    return provisioning.contains(claim);
+  }
 
   @Override
   public Set<NodeId> nodes() {

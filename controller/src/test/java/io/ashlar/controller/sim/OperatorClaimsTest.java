@@ -7,7 +7,10 @@ import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.restore.NamespacePlan.Action;
 import io.ashlar.controller.internal.restore.NamespacePlan.Step;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.internal.ClaimTemplate;
+import io.ashlar.controller.state.internal.HelmOwnership;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.internal.labels.DeploymentTool;
 import io.ashlar.model.VolumeId;
@@ -171,6 +174,41 @@ final class OperatorClaimsTest {
 
     assertThat(all).filteredOn(it -> !target.of(it).isEmpty()).containsExactly(rebound);
     assertThat(all).filteredOn(this::isTrashed).containsExactly(rebound, labelled);
+  }
+
+  @Test
+  void withoutItsLabelALimitIsThatOfTheClass() {
+    String limit = "ashlar.io/iops-limit";
+    VolumeId volume = claim("data", Map.of(limit, "500"));
+    describe("data", "", Map.of(limit, "100"), Map.of());
+    site.bind(volume, "data");
+    timeline.run(Duration.ofSeconds(30));
+    assertThat(site.record(volume).spec().settings()).containsEntry(limit, "100");
+
+    describe("data", "", Map.of(), Map.of());
+    site.bind(volume, "data");
+    timeline.run(Duration.ofSeconds(30));
+    assertThat(site.record(volume).spec().settings()).containsEntry(limit, "500");
+  }
+
+  @Test
+  void helmCanAdoptAClaimInAnotherNamespace() {
+    String release = "meta.helm.sh/release-name";
+    String namespace = "meta.helm.sh/release-namespace";
+    Map<String, String> owned = Map.of(release, "web", namespace, "shop");
+    describe("data", "", Map.of(), owned);
+    BackupRecord backup = site.backUp(claim("data", Map.of()));
+    ClaimTemplate trashed = new ClaimTemplate("shop", "data", "{}", Map.of(), owned, "");
+    ClaimTemplate bare = trashed.withoutMetadata();
+
+    for (ClaimTemplate moved :
+        List.of(
+            trashed.named("test", "data"),
+            HelmOwnership.restored(bare.named("test", "data"), backup))) {
+      assertThat(moved.annotations()).isEqualTo(Map.of(release, "web", namespace, "test"));
+      assertThat(moved.labels()).containsEntry("app.kubernetes.io/managed-by", "Helm");
+    }
+    assertThat(HelmOwnership.restored(bare.named("test", "copy"), backup).annotations()).isEmpty();
   }
 
   @Test

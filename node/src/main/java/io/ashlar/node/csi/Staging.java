@@ -23,6 +23,7 @@ import io.ashlar.node.mount.PendingDiscards;
 import io.ashlar.node.mount.ShareLayout;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -366,6 +367,15 @@ final class Staging {
     if (state == PathState.CORRUPTED) {
       mounter.unmountDead(path);
       state = PathState.of(STAT_LIMIT, path);
+    }
+    // The kubelet has created the directory, so this container sees another tree than it does.
+    int kubeletDirEnd = path.toString().indexOf("/plugins/kubernetes.io/csi/");
+    if (state != PathState.DIRECTORY && kubeletDirEnd > 0 && Files.notExists(path.getParent())) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "the node daemon cannot see the kubelet's directory, and no restart of the pod helps: set"
+              + " the chart value node.kubeletDir to %s",
+          path.toString().substring(0, kubeletDirEnd));
     }
     if (state != PathState.DIRECTORY) {
       throw new RefusedException(

@@ -415,6 +415,17 @@ final class NodeServiceKernelTest {
   }
 
   @Test
+  void anotherKubeletDirectoryIsNamed() {
+    Path kubelet = folder.resolve("snap/kubelet");
+    String unseen = kubelet + "/plugins/kubernetes.io/csi/csi.ashlar.io/0123/globalmount";
+    refused(
+        Status.Code.FAILED_PRECONDITION,
+        "node.kubeletDir to " + kubelet,
+        () ->
+            node.nodeStageVolume(stage(block()).toBuilder().setStagingTargetPath(unseen).build()));
+  }
+
+  @Test
   void singleWriterHasOneTargetAndTheOtherIsNotLeftBehind() {
     VolumeCapability single = mount("", Mode.SINGLE_NODE_SINGLE_WRITER);
     Path other = folder.resolve("other");

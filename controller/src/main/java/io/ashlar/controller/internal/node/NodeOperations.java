@@ -31,6 +31,14 @@ public final class NodeOperations {
 
   /** Cordons, drains or uncordons a node. The reconcilers move the replicas of a drained one. */
   public void schedule(NodeId node, Scheduling scheduling) {
+    if (scheduling == Scheduling.ACTIVE
+        && cluster.nodes().isReachable(node)
+        && cluster.nodes().lacksMachine(node)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "the Kubernetes Node %s was deleted: restart its kubelet, which registers it again",
+          node);
+    }
     if (!cluster.nodes().schedule(node, scheduling)) {
       throw notFound(node.value());
     }

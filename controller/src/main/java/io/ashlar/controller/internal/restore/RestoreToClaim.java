@@ -16,6 +16,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.internal.ClaimTemplate;
+import io.ashlar.controller.state.internal.HelmOwnership;
 import io.ashlar.controller.state.internal.OriginalClaim;
 import java.util.Map;
 import java.util.Optional;
@@ -147,14 +148,20 @@ public record RestoreToClaim(
         name.matches(),
         "invalid claim '%s': expected NAMESPACE/NAME, such as shop/data",
         wanted.claim());
-    return environment.claimClass(
-        new ClaimClass.Request(
-            name.group(1),
-            name.group(2),
-            wanted.storageClass(),
-            volumeName,
-            use,
-            wanted.keySecret(),
-            wanted.backup().flatMap(it -> OriginalClaim.of(it, wanted.claim()))));
+    ClaimClass chosen =
+        environment.claimClass(
+            new ClaimClass.Request(
+                name.group(1),
+                name.group(2),
+                wanted.storageClass(),
+                volumeName,
+                use,
+                wanted.keySecret(),
+                wanted.backup().flatMap(it -> OriginalClaim.of(it, wanted.claim()))));
+    if (wanted.backup().isEmpty()) {
+      return chosen;
+    }
+    return new ClaimClass(
+        HelmOwnership.restored(chosen.template(), wanted.backup().get()), chosen.parameters());
   }
 }

@@ -4,6 +4,18 @@ package io.ashlar.controller.internal.status;
 public final class ControllerFindings {
   private ControllerFindings() {}
 
+  public static Finding ofUncalledWebhook() {
+    return new Finding(
+        Finding.Severity.WARNING,
+        FindingCode.WEBHOOK_NOT_CALLED,
+        "The Kubernetes API server does not reach the controllers' webhook, so pods are not steered"
+            + " to their replicas.",
+        "Open the webhook's port (the chart value podPlacement.port) to the API server. If that"
+            + " cannot reach pods at all, as on EKS with an overlay network, set"
+            + " controller.hostNetwork=true.",
+        "");
+  }
+
   public static Finding ofSharedNode(String node) {
     return new Finding(
         Finding.Severity.WARNING,

@@ -287,6 +287,10 @@ public enum FindingCode {
           + " options.",
       "The finding quotes the node's error, and gives the remedy for it.",
       "troubleshooting.md#a-pod-does-not-start"),
+  NODE_DELETED(
+      "A Node was deleted from Kubernetes, but its machine and its node daemon still run.",
+      "Restart its kubelet to register it again, or power the machine off.",
+      "failover.md#when-a-running-node-is-deleted"),
   NODE_MEMORY_LOW(
       "A node's disks and snapshots need over 85% of its heap. Past 100% it takes no new snapshots,"
           + " replicas or disks.",
@@ -334,6 +338,10 @@ public enum FindingCode {
       "Writes wait because a pool with a replica is full. Nothing is lost.",
       "Add a disk, or delete snapshots or unmounted volumes.",
       "troubleshooting.md#a-pool-is-full"),
+  POD_LACKS_VOLUME(
+      "A pod has waited over a minute for its volume to be created, or attached to its node.",
+      "Read the events of the pod or its claim. Stop any other pod that uses the claim.",
+      "troubleshooting.md#a-pod-does-not-start"),
   POOL_CLAIM_NOT_PORTABLE(
       "More than a zone confines the volume of a pool claim, so a drain of its node copies the"
           + " data.",
@@ -545,7 +553,13 @@ public enum FindingCode {
   VOLUME_UNAVAILABLE(
       "No in-sync replica of a volume is reachable.",
       "Bring back a node that has one.",
-      "troubleshooting.md#a-volume-is-degraded-or-blocked");
+      "troubleshooting.md#a-volume-is-degraded-or-blocked"),
+  WEBHOOK_NOT_CALLED(
+      "The Kubernetes API server does not reach the controllers' webhook, so pods are not steered"
+          + " to their replicas.",
+      "Open the webhook's port to the API server. If that cannot reach pods at all, set the chart"
+          + " value `controller.hostNetwork`.",
+      "placement.md#how-pods-are-steered");
 
   final String cause;
   final String remedy;

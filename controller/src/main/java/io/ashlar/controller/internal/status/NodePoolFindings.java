@@ -50,6 +50,17 @@ final class NodePoolFindings {
     return findings;
   }
 
+  /** Of a node whose daemon still runs. */
+  static Finding ofDeletedNode(NodeId node) {
+    return new Finding(
+        Severity.WARNING,
+        FindingCode.NODE_DELETED,
+        "Node %s was deleted from Kubernetes, but its machine still runs.".formatted(node),
+        "To use it again, restart its kubelet, which registers it. Otherwise power it off, and its"
+            + " replicas are rebuilt on other nodes.",
+        "");
+  }
+
   static String names(List<NodeId> nodes) {
     return nodes.stream().limit(NAMED_MAX).map(NodeId::value).collect(Collectors.joining(", "))
         + (nodes.size() > NAMED_MAX ? " and %d more".formatted(nodes.size() - NAMED_MAX) : "");

@@ -285,11 +285,22 @@ public final class StatusService {
   }
 
   private List<Finding> findingsOf(NodeStatus node) {
+    boolean deleted = cluster.nodes().lacksMachine(node.id());
     if (node.reachable()) {
-      return Findings.ofReachableNode(
-          node,
-          diskClass -> cluster.nodes().poolCondition(node.id(), diskClass),
-          pool -> new LargestVolumes(cluster, lookups.get()::displayName).in(pool));
+      List<Finding> findings =
+          new ArrayList<>(
+              Findings.ofReachableNode(
+                  node,
+                  diskClass -> cluster.nodes().poolCondition(node.id(), diskClass),
+                  pool -> new LargestVolumes(cluster, lookups.get()::displayName).in(pool)));
+      if (deleted) {
+        findings.removeIf(it -> it.kind() == FindingCode.NODE_CORDONED);
+        findings.add(NodePoolFindings.ofDeletedNode(node.id()));
+      }
+      return findings;
+    }
+    if (deleted) {
+      return List.of(UnreachableNodeFindings.ofDeleted(node.id()));
     }
     List<VolumeRecord> volumes =
         cluster.volumesOn(node.id()).stream().map(Versioned::value).toList();
@@ -436,6 +447,9 @@ public final class StatusService {
                 it.kind() == FindingCode.CLAIM_DELETED
                     || it.kind() == FindingCode.CLAIM_RECREATED)) {
       return "The data of deleted claims is at risk.";
+    }
+    if (findings.stream().anyMatch(it -> it.kind() == FindingCode.POD_LACKS_VOLUME)) {
+      return "Some pods wait for their volumes.";
     }
     if (!volumes.isEmpty()) {
       return "Data is safe: all replicas are in sync.";

@@ -49,6 +49,17 @@ final class UnreachableNodeFindings {
             .warning("This fences the node. If it still runs, its unsynced writes are lost."));
   }
 
+  /** The controller gives such a node up by itself. */
+  static Finding ofDeleted(NodeId node) {
+    return new Finding(
+        Severity.INFO,
+        FindingCode.NODE_UNREACHABLE,
+        "Node %s is unreachable, and was deleted from Kubernetes.".formatted(node),
+        "Ashlar forgets it once its replicas are rebuilt on other nodes. If its machine still runs,"
+            + " a restart of the kubelet brings it back.",
+        "");
+  }
+
   private static Finding finding(NodeId node, String remedy, Action action) {
     return new Finding(
         Severity.WARNING, FindingCode.NODE_UNREACHABLE, message(node), remedy, action);

@@ -60,14 +60,18 @@ public record ClaimTemplate(
   }
 
   public ClaimTemplate named(String nextNamespace, String nextName) {
-    return new ClaimTemplate(
-        nextNamespace,
-        nextName,
-        persistentVolume,
-        labels,
-        annotations,
-        keySecret,
-        original.filter(_ -> namespace.equals(nextNamespace) && name.equals(nextName)));
+    boolean sameName = name.equals(nextName);
+    boolean sameNamespace = namespace.equals(nextNamespace);
+    ClaimTemplate next =
+        new ClaimTemplate(
+            nextNamespace,
+            nextName,
+            persistentVolume,
+            labels,
+            annotations,
+            keySecret,
+            original.filter(_ -> sameNamespace && sameName));
+    return sameName && !sameNamespace ? HelmOwnership.moved(next, annotations) : next;
   }
 
   public ClaimTemplate withOriginal(Optional<ClaimMetadata> next) {

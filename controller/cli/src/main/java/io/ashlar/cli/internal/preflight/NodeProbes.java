@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +30,8 @@ public final class NodeProbes {
   private static final Set<String> PULL_ERRORS =
       Set.of("ErrImagePull", "ErrImageNeverPull", "ImagePullBackOff", "InvalidImageName");
 
-  /** For the network check, if Ashlar or something else has the node daemon's ports. */
-  private static final int SPARE_PORT = 7438;
+  /** By default, the daemon's last port is 7435 and the NFS gateway's 7437. */
+  private static final int SPARE_PORT_OFFSET = 3;
 
   /** In a large cluster, a node tests only this many on either side of it, by name. */
   private static final int NEIGHBOURS = 8;
@@ -56,14 +57,14 @@ public final class NodeProbes {
     }
   }
 
-  private final int replicationPort;
+  private final List<Integer> ports;
   private final Kubernetes kubernetes;
   private final String pods;
   private final ObjectNode template = Kubernetes.template("preflight-pod");
 
   public NodeProbes(ClusterChecks cluster, String image, Path dataDir, List<Integer> ports) {
     kubernetes = cluster.kubernetes();
-    replicationPort = ports.size() > 1 ? ports.get(1) : Peer.REPLICATION_PORT;
+    this.ports = ports;
     pods = Kubernetes.inNamespace(cluster.namespace(), "/pods");
     ContainerImages.set(template.withObject("/spec/containers/0"), image);
     ports.forEach(port -> template.withArray("/spec/containers/0/args").add("--ports=" + port));
@@ -77,7 +78,7 @@ public final class NodeProbes {
     SortedMap<String, List<String>> everyNode = new TreeMap<>();
     nodes.forEach(node -> everyNode.put(node, arguments));
     SortedMap<String, Result> hosts = runPods(everyNode, timeout);
-    SortedMap<String, Result> links = runPods(networkArguments(hosts, replicationPort), timeout);
+    SortedMap<String, Result> links = runPods(networkArguments(hosts, ports), timeout);
     return nodes.stream()
         .flatMap(node -> Stream.of(hosts, links).flatMap(it -> Stream.ofNullable(it.get(node))))
         .flatMap(it -> it.checks().stream())
@@ -86,9 +87,13 @@ public final class NodeProbes {
 
   /** Whom each node tests. The relation is symmetric, as {@link NetworkChecks} needs it. */
   static SortedMap<String, List<String>> networkArguments(
-      SortedMap<String, Result> hosts, int replicationPort) {
+      SortedMap<String, Result> hosts, List<Integer> ports) {
+    int replicationPort = ports.size() > 1 ? ports.get(1) : Peer.REPLICATION_PORT;
+    // Near the daemon's ports, so that a firewall's range for those covers it.
     int port =
-        hosts.values().stream().anyMatch(Result::hasPortsInUse) ? SPARE_PORT : replicationPort;
+        hosts.values().stream().anyMatch(Result::hasPortsInUse)
+            ? Collections.max(ports) + SPARE_PORT_OFFSET
+            : replicationPort;
     List<String> names = new ArrayList<>();
     List<String> peers = new ArrayList<>();
     hosts.forEach(

@@ -94,16 +94,18 @@ final class PreflightTest {
             true,
             Check.required("", NetworkChecks.ADDRESS, false, "no address matches eth1", "")));
     hosts.put("c", new NodeProbes.Result(NodeProbes.parse("c", "exec format error"), "10.0.0.3"));
-    assertThat(NodeProbes.networkArguments(hosts, 7434)).isEmpty();
+    assertThat(NodeProbes.networkArguments(hosts, List.of(7433, 7434, 7435))).isEmpty();
 
     hosts.put("d", host("10.0.0.4", true));
-    assertThat(NodeProbes.networkArguments(hosts, 7434))
+    assertThat(NodeProbes.networkArguments(hosts, List.of(7433, 7434, 7435)))
         .containsOnlyKeys("a", "d")
         .containsEntry("d", List.of("--peers=a=[fd00::1]:7434,d=10.0.0.4:7434"));
 
     hosts.put("d", host("10.0.0.4", false));
-    assertThat(NodeProbes.networkArguments(hosts, 7434))
+    assertThat(NodeProbes.networkArguments(hosts, List.of(7433, 7434, 7435)))
         .containsEntry("a", List.of("--peers=a=[fd00::1]:7438,d=10.0.0.4:7438"));
+    assertThat(NodeProbes.networkArguments(hosts, List.of(9433, 9434, 9435)))
+        .containsEntry("a", List.of("--peers=a=[fd00::1]:9438,d=10.0.0.4:9438"));
   }
 
   @Test
@@ -111,7 +113,7 @@ final class PreflightTest {
     SortedMap<String, NodeProbes.Result> hosts = new TreeMap<>();
     IntStream.range(0, 50).forEach(it -> hosts.put("n" + it, host("10.0.0." + it, true)));
     Map<String, List<String>> tested = new HashMap<>();
-    NodeProbes.networkArguments(hosts, 7434)
+    NodeProbes.networkArguments(hosts, List.of(7433, 7434, 7435))
         .forEach(
             (node, arguments) ->
                 tested.put(
