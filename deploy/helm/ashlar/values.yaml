@@ -180,9 +180,9 @@ node:
 
 pool:
   # Size of the file in dataDir that is a node's part of the pool. Empty: a new file starts at 2 GiB and grows while the host
-  # has space, and a file from 0.8.0 or earlier keeps its size. auto lets that one grow too. A size such as 50G is allocated
+  # has space, and an existing file stays as it is. auto lets a fixed file grow too. A size such as 50G is allocated
   # in full and stays fixed; raising it grows the file. A file never shrinks.
-  #fileSize: ""
+  fileSize: ""
   # A regular expression for the devices that are used instead of a file. Name the disks' model, as in
   # /dev/disk/by-id/nvme-Amazon_EC2_NVMe_Instance_Storage_.*, so that it cannot match another driver's blank volume. Blank
   # matches are formatted at a node's first start with the filter. A node without any is compute-only.

@@ -41,10 +41,7 @@ It renders nothing, and finds nothing without a cluster (helm template, Argo CD)
   "vault.address" (dig "data" "address" "" (lookup "v1" "ConfigMap" $namespace "ashlar-vault"))
   "maxFeatureLevel" (get $now "--max-feature-level" | int) }}
 
-{{- /* 10G was the default up to 0.8.0. */}}
-{{- if not (and (eq (get $now "--disk-size") "10G") (lt (dig "metadata" "labels" "ashlar.io/supported-feature-level" "0" $node | int) 9)) }}
-{{- $_ := set $running "pool.fileSize" (get $now "--disk-size") }}
-{{- end }}
+{{- /* pool.fileSize is not among them: without it, a file stays as it is. */}}
 {{- if not (has (get $now "--keep-deleted") (list "24h" "1d")) }}
 {{- $_ := set $running "trash.keepDeleted" (get $now "--keep-deleted") }}
 {{- end }}

@@ -180,7 +180,7 @@ final class NoValuesTest extends DefaultsScenario {
     kubectlIn("shop", "delete", "pod/ballast");
 
     startWriters("writers", WRITERS, freeMebibytes * 55 / 100 / WRITERS);
-    awaitFinding("PoolFull");
+    awaitFinding("OutOfSpace");
     assertThat(phaseOf("writers")).isEqualTo("Running");
 
     kubectlIn("shop", "delete", "pvc/ballast-0");
