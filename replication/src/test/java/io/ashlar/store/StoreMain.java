@@ -27,6 +27,7 @@ public final class StoreMain {
       case "hunt-snapshots" -> hunt(first, Long.parseLong(args[2]), StoreMain::oneWithSnapshots);
       case "hunt-growth" ->
           hunt(first, Long.parseLong(args[2]), seed -> CrashWorkload.crashWhileGrowing(seed, 1));
+      case "hunt-crash-loops" -> hunt(first, Long.parseLong(args[2]), CrashLoopRun::run);
       case "damage" -> damage(first, Long.parseLong(args[2]));
       case "crashes" -> crashes(first, Long.parseLong(args[2]), Integer.parseInt(args[3]));
       case "shadow" -> shadow(first, Long.parseLong(args[2]));

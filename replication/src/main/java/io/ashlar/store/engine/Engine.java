@@ -241,13 +241,27 @@ public final class Engine {
     optional.tick();
     defragmenter.tick();
     if (gc.isDeadlocked(gcStream.lacksSegment())) {
-      gcStream.borrowSegment(SegmentReserve.INDEX_FLUSH); // which still leaves a checkpoint's space
+      endDeadlock();
     }
     long clientBytes = counters.writtenBytes(WriteCause.CLIENT);
     if (discarder.isEnabled() && counters.discardedBytes() > 0) {
       gc.freeEarly(clientBytes - clientBytesAtTick < QUIET_BYTES);
     }
     clientBytesAtTick = clientBytes;
+  }
+
+  /**
+   * The cleaner borrows from the reserve of index flushes, which still leaves a checkpoint's space.
+   * If that is used up too, it turns to index segments, which need no moves.
+   */
+  private void endDeadlock() {
+    if (segments.isNextDiscarding()) {
+      return;
+    }
+    if (!gcStream.borrowSegment(SegmentReserve.INDEX_FLUSH)) {
+      cleaner.giveUpMoves();
+      gcStream.skipQueued();
+    }
   }
 
   /** See {@code LogStore.durableLsn}. */

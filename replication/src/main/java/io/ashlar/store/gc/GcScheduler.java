@@ -117,6 +117,7 @@ public final class GcScheduler {
   public void checkpointDone() {
     ticksSinceCheckpoint = 0;
     needed = false;
+    cleaner.allowMoves();
     schedule();
   }
 

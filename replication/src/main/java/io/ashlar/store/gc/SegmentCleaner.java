@@ -106,6 +106,14 @@ public final class SegmentCleaner {
   /** Victims that still had live data after a pass with shortcuts. */
   private final ArrayDeque<Use> unfinished = new ArrayDeque<>();
 
+  /** Data victims that were given up for lack of a segment, until the next checkpoint. */
+  private final List<Use> postponed = new ArrayList<>();
+
+  /** Set while no block can move. */
+  private boolean indexOnly;
+
+  private boolean givenUp;
+
   private int victim = -1;
 
   /** The victim's sequence. The segment may be freed and reused during the lookups. */
@@ -167,10 +175,30 @@ public final class SegmentCleaner {
     if (stopped || victim >= 0) {
       return true;
     }
+    if (indexOnly) {
+      return clean(segments.selectHalfDead(), false);
+    }
     // Dead subtrees explain a remainder, and an exhaustive pass would search for them in vain.
     return (!host.isReclaiming() && repeatUnfinished())
         || clean(segments.selectVictim(sequence.lsn(), urgent), false)
         || (urgent && repeatUnfinished());
+  }
+
+  /** Ends the victim with its present chunk, and cleans only index segments from then on. */
+  public void giveUpMoves() {
+    indexOnly = true;
+    givenUp = victim >= 0;
+  }
+
+  /** A checkpoint may have freed segments. */
+  void allowMoves() {
+    indexOnly = false;
+    for (Use use : postponed) {
+      if (holdsLiveData(use.segment, use.sequence)) {
+        segments.includeInGc(use.segment);
+      }
+    }
+    postponed.clear();
   }
 
   private boolean repeatUnfinished() {
@@ -189,7 +217,7 @@ public final class SegmentCleaner {
 
   /** Starts on a nearly dead segment, if there is one and no victim is in progress. */
   void startNearlyDead() {
-    if (!stopped && victim < 0) {
+    if (!stopped && victim < 0 && !indexOnly) {
       clean(segments.selectNearlyDead(), false);
     }
   }
@@ -245,6 +273,7 @@ public final class SegmentCleaner {
   private void summaryRead(List<PlacedEntry> found, boolean exact) {
     unordered = found.iterator();
     allListed = exact;
+    givenUp |= indexOnly && found.stream().anyMatch(it -> it.entry().isBlock());
     next = 0;
     chunks.start();
   }
@@ -263,13 +292,19 @@ public final class SegmentCleaner {
 
   private void done() {
     if (holdsLiveData(victim, victimSequence)) {
-      if (tookShortcut) {
+      if (givenUp) {
+        postponed.add(new Use(victim, victimSequence));
+      } else if (tookShortcut) {
         unfinished.add(new Use(victim, victimSequence));
       } else if (allListed) {
         segments.markCleaned(victim, sequence.lsn());
       }
     }
     victim = -1;
+    givenUp = false;
+    if (!indexOnly) {
+      allowMoves();
+    }
     unordered = Collections.emptyIterator();
     entries = List.of();
     host.collected(movedBlocks);
@@ -290,7 +325,7 @@ public final class SegmentCleaner {
 
   /** False if nothing is left, or the cleaner must wait. */
   private boolean startNextChunk() {
-    if (!holdsLiveData(victim, victimSequence) || !hasNextEntry()) {
+    if (givenUp || !holdsLiveData(victim, victimSequence) || !hasNextEntry()) {
       done();
       return false;
     }

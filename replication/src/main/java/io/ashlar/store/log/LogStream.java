@@ -188,12 +188,23 @@ public final class LogStream {
     return inFlight.isEmpty() && !queue.isEmpty() && mayBegin() && writer.segment() < 0;
   }
 
-  /** Opens the segment that the appends wait for, if this smaller reserve allows it. */
-  @Internal
-  public void borrowSegment(SegmentReserve smaller) {
-    if (lacksSegment() && writer.ensureSpace(1, 1, smaller)) {
-      pump();
+  /** Opens the segment that the appends wait for. False if not even this reserve allows it. */
+  public boolean borrowSegment(SegmentReserve smaller) {
+    if (!writer.ensureSpace(1, 1, smaller)) {
+      return false;
     }
+    pump();
+    return true;
+  }
+
+  /** Ends the queued appends without writing the rest of them. Only for moves, which may lapse. */
+  public void skipQueued() {
+    List<Append> skipped = new ArrayList<>();
+    while (!queue.isEmpty()) {
+      skipped.add(queue.remove());
+    }
+    queuedEntries = 0;
+    skipped.forEach(append -> append.finish(false));
   }
 
   private boolean mayBegin() {

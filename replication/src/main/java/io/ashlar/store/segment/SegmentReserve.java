@@ -18,7 +18,7 @@ public enum SegmentReserve {
     int index = table.indexSegments();
     return switch (this) {
       case FOREGROUND -> 5 + 2 * record + index + table.cleaningSegments();
-      case GC -> Math.max(3, 2 + record) + index;
+      case GC -> 3 + record + index;
       case INDEX_FLUSH -> 2 + record + index;
       case CHECKPOINT -> 0;
     };

@@ -370,6 +370,11 @@ public final class Segments {
     lastVictimHeldIndex = holdsIndex.get(segment);
   }
 
+  /** Makes a victim that was given up a candidate again. */
+  public void includeInGc(int segment) {
+    excluded[segment] = false;
+  }
+
   /** All live content has moved, or will with the next checkpoint. */
   public void markCleaned(int segment, long lsn) {
     cleanedAt[segment] = lsn;
@@ -645,6 +650,11 @@ public final class Segments {
   /** The emptiest segment that costs almost nothing to clean, or -1. */
   public int selectNearlyDead() {
     return selectVictim(0, true, USED_MAX_NEARLY_DEAD, USED_MAX_NEARLY_DEAD);
+  }
+
+  /** The emptiest segment that is more than half dead, or -1. */
+  public int selectHalfDead() {
+    return selectVictim(0, true, 0.5, 0.5);
   }
 
   private int selectVictim(long lsn, boolean greedy, double usedMax, double indexUsedMax) {
