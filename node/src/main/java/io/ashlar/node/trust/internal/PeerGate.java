@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Admits to a replica only the nodes that the volume's record names. It keeps the controllers' last
- * response on disk, so that known peers need no controller, not even after a restart. A volume that
- * no controller has answered for is open to every node until one does. Thread-safe.
+ * response on disk, so that known peers need no controller, not even after a restart. Visits to any
+ * other volume wait for a controller. Thread-safe.
  */
 public final class PeerGate implements ReplicaGate, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerGate.class);
@@ -40,6 +40,8 @@ public final class PeerGate implements ReplicaGate, AutoCloseable {
 
   /** How long a node keeps its access after it has lost the volume. */
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
+
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
   private final Path file;
   private final IntSupplier featureLevel;
@@ -91,6 +93,8 @@ public final class PeerGate implements ReplicaGate, AutoCloseable {
   public PeerGate start() {
     long seconds = REFRESH_INTERVAL.toSeconds();
     var _ = worker.scheduleWithFixedDelay(this::refresh, seconds, seconds, TimeUnit.SECONDS);
+    long retry = RETRY_INTERVAL.toSeconds();
+    var _ = worker.scheduleWithFixedDelay(this::decideWaiting, retry, retry, TimeUnit.SECONDS);
     return this;
   }
 
@@ -126,7 +130,7 @@ public final class PeerGate implements ReplicaGate, AutoCloseable {
   /**
    * Decides only the visits that waited before the request, which is then newer than their cause.
    */
-  private void decideWaiting() {
+  void decideWaiting() {
     List<Visit> visits;
     ListPeersRequest.Builder request = ListPeersRequest.newBuilder();
     synchronized (this) {
@@ -185,7 +189,9 @@ public final class PeerGate implements ReplicaGate, AutoCloseable {
         peers.putAll(response.get().getVolumesMap());
       }
       for (Visit visit : asked) {
-        if (waiting.remove(visit)) {
+        if (response.isEmpty() && !peers.containsKey(visit.volume().value())) {
+          RARE.warn("wait", "event=peer_waits_for_controller volume={}", visit.volume());
+        } else if (waiting.remove(visit)) {
           admitted.add(visit);
           if (!isExcluded(visit)) {
             visit.admit();

@@ -107,16 +107,21 @@ final class PeerGateTest {
   }
 
   @Test
-  void withACorruptFileAndNoControllerNodesAreAdmittedUntilOneResponds() throws Exception {
+  void withACorruptFileNodesWaitForAController() throws Exception {
     Files.writeString(folder.resolve("peers"), "corrupt");
     recorded = Optional.empty();
     gate.close();
     open();
     Visit stranger = visit("stranger");
-    assertThat(connect(stranger)).isEqualTo("admitted");
+    Visit member = visit("member");
+    assertThat(List.of(gate.enter(stranger), gate.enter(member))).containsOnly(false);
+    gate.decideWaiting();
+    assertThat(stranger.decisions).isEmpty();
+
     recorded = Optional.of(List.of("member"));
-    gate.refresh();
+    gate.start();
     assertThat(stranger.decisions.take()).isEqualTo("expelled");
+    assertThat(member.decisions.take()).isEqualTo("admitted");
   }
 
   @Test
