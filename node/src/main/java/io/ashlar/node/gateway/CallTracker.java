@@ -8,8 +8,10 @@ import io.netty.channel.ChannelPromise;
 import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +44,7 @@ final class CallTracker extends ChannelDuplexHandler {
   private final WritebackErrors errors;
   private final Runnable restartServer;
   private final Map<Integer, Pending> byXid = new HashMap<>();
+  private final Set<Integer> unanswered = new HashSet<>();
   private final Map<Integer, Integer> firstSequenceBySlot = new HashMap<>();
   private final ByteBuf head = Unpooled.buffer(HEAD_BYTES);
 
@@ -56,6 +59,8 @@ final class CallTracker extends ChannelDuplexHandler {
   private Optional<Pending> incomplete = Optional.empty();
 
   private boolean draining;
+  private boolean isInRecord;
+  private boolean forwardsCalls = true;
 
   CallTracker(WritebackErrors errors, Runnable restartServer) {
     this.errors = errors;
@@ -70,13 +75,26 @@ final class CallTracker extends ChannelDuplexHandler {
       return;
     }
     ByteBuf bytes = ((ByteBuf) message).slice();
-    while (bytes.isReadable()) {
+    while (bytes.isReadable() && (forwardsCalls || isInRecord)) {
       follow(bytes);
     }
-    var _ = context.write(message, promise);
+    ByteBuf followed = (ByteBuf) message;
+    var _ =
+        context.write(
+            followed.writerIndex(followed.writerIndex() - bytes.readableBytes()), promise);
+  }
+
+  /**
+   * Drops the calls after the current one, which the client will send to the next server. Returns
+   * whether the server has responded to all others.
+   */
+  boolean quiesce() {
+    forwardsCalls = false;
+    return !isInRecord && unanswered.isEmpty();
   }
 
   private void follow(ByteBuf bytes) {
+    isInRecord = true;
     if (markerBytesLeft > 0) {
       marker = marker << 8 | bytes.readUnsignedByte();
       markerBytesLeft--;
@@ -101,12 +119,14 @@ final class CallTracker extends ChannelDuplexHandler {
     boolean recordEnds = fragmentEnds && marker < 0;
     if (!inspected && (recordEnds || head.writerIndex() == HEAD_BYTES)) {
       inspected = true;
+      NfsCall.xid(head).ifPresent(unanswered::add);
       incomplete = NfsCall.parse(head.slice()).map(this::register);
     }
     if (fragmentEnds) {
       markerBytesLeft = Integer.BYTES;
     }
     if (recordEnds) {
+      isInRecord = false;
       inspected = false;
       incomplete = Optional.empty();
       head.clear();
@@ -146,6 +166,7 @@ final class CallTracker extends ChannelDuplexHandler {
    * @param failed whether the response may stand for a writeback error
    */
   Optional<Pending> responded(ChannelHandlerContext context, int xid, boolean failed) {
+    unanswered.remove(xid);
     Optional<Pending> pending = Optional.ofNullable(byXid.remove(xid));
     pending.ifPresent(it -> end(it, failed));
     if (draining && !awaitsSync()) {

@@ -1,6 +1,7 @@
 package io.ashlar.node.gateway;
 
 import io.netty.channel.Channel;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -16,6 +17,10 @@ final class Connections {
     if (!allowed.getAsBoolean()) {
       Sockets.close(channel);
     }
+  }
+
+  List<Channel> channels() {
+    return List.copyOf(open.keySet());
   }
 
   /** Returns once the channels whose condition has ended are closed. */

@@ -18,6 +18,7 @@ final class Export {
   private final Connections connections = new Connections();
   private volatile GatewayPlan plan = GatewayPlan.getDefaultInstance();
   private volatile Optional<Ganesha> server = Optional.empty();
+  private volatile Optional<Drain> drain = Optional.empty();
 
   Export(VolumeId volume, GatewayFiles files) {
     this.volume = volume;
@@ -26,10 +27,16 @@ final class Export {
 
   /** Clients that the plan omits are disconnected when this returns. */
   GatewayStatus.Builder apply(GatewayPlan next) {
+    boolean stops = next.getMountPoint().isEmpty();
+    if (stops && drain.isEmpty() && server.filter(Ganesha::isServing).isPresent()) {
+      drain = Optional.of(new Drain(System.nanoTime()));
+    }
     plan = next;
     connections.sweep();
     server = server.filter(it -> !it.hasEnded());
-    if (next.getMountPoint().isEmpty()) {
+    if (drain.isPresent()) {
+      stopOnceDrained(drain.get());
+    } else if (stops) {
       server.ifPresent(Ganesha::stop);
     } else if (server.isEmpty()) {
       server =
@@ -39,14 +46,26 @@ final class Export {
     return GatewayStatus.newBuilder()
         .setApplied(next)
         .setRunning(server.isPresent())
-        .setServing(server.filter(Ganesha::isServing).isPresent())
+        .setServing(serving().isPresent())
         .setProblem(server.map(Ganesha::problem).orElse(""));
+  }
+
+  private void stopOnceDrained(Drain current) {
+    if (current.isComplete(connections.channels(), System.nanoTime())) {
+      server.ifPresent(Ganesha::stop);
+      drain = Optional.empty();
+      connections.sweep();
+    }
+  }
+
+  private Optional<Ganesha> serving() {
+    return server.filter(it -> it.isServing() && drain.isEmpty());
   }
 
   /** A connection to Ganesha for an authenticated node. Completes on the loop. */
   CompletableFuture<Channel> connect(EventLoop loop, Hello hello) {
     Optional<ShareClient> client = admitted(plan, hello);
-    Optional<Ganesha> serving = server.filter(Ganesha::isServing);
+    Optional<Ganesha> serving = serving();
     if (client.isEmpty() || serving.isEmpty()) {
       return CompletableFuture.failedFuture(
           new IOException("volume " + volume + " is not served here to node " + hello.node()));
@@ -57,14 +76,23 @@ final class Export {
         .thenApplyAsync(
             channel -> {
               serving.get().addHandlers(channel.pipeline());
-              connections.keepWhile(channel, () -> admitted(plan, hello).equals(client));
+              connections.keepWhile(channel, () -> stillAdmitted(hello).equals(client));
               return channel;
             },
             loop);
   }
 
+  private Optional<ShareClient> stillAdmitted(Hello hello) {
+    GatewayPlan current = plan;
+    return drain.isPresent() ? listed(current, hello) : admitted(current, hello);
+  }
+
   static Optional<ShareClient> admitted(GatewayPlan plan, Hello hello) {
-    if (plan.getMountPoint().isEmpty() || plan.getShare().getGeneration() != hello.generation()) {
+    return plan.getMountPoint().isEmpty() ? Optional.empty() : listed(plan, hello);
+  }
+
+  private static Optional<ShareClient> listed(GatewayPlan plan, Hello hello) {
+    if (plan.getShare().getGeneration() != hello.generation()) {
       return Optional.empty();
     }
     // A client whose node daemon is down keeps its connection.

@@ -24,7 +24,13 @@ final class MountEndpoint {
   /** Holding a connection while there is no server avoids the kernel's reconnect backoff. */
   private static final int ATTEMPTS = 120;
 
-  private record Route(boolean published, long generation, String server, String address) {}
+  private record Route(boolean published, long generation, String server, String address) {
+    /** A server that is about to move still sends replies, and then closes its connections. */
+    boolean continues(Route earlier) {
+      return equals(earlier)
+          || (published && generation == earlier.generation && address.isEmpty());
+    }
+  }
 
   private final VolumeId volume;
   private final String node;
@@ -93,7 +99,7 @@ final class MountEndpoint {
             .whenCompleteAsync(
                 (server, failure) -> {
                   if (failure == null) {
-                    connections.keepWhile(client, () -> route.equals(chosen));
+                    connections.keepWhile(client, () -> route.continues(chosen));
                     Relay.join(client, server);
                   } else if (attempts > 1) {
                     rare.warn(

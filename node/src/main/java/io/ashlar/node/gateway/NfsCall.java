@@ -2,6 +2,7 @@ package io.ashlar.node.gateway;
 
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * An NFS COMPOUND (RFC 8881) that writes or commits a file.
@@ -26,6 +27,14 @@ record NfsCall(int xid, Kind kind, int file, int slot, int sequence) {
   /** Whether the server calls fsync for it, and so may consume a writeback error. */
   boolean syncs() {
     return kind != Kind.UNSTABLE_WRITE;
+  }
+
+  /** Empty if the message is no call, but the reply to a callback. */
+  static OptionalInt xid(ByteBuf message) {
+    int start = message.readerIndex();
+    return message.readableBytes() >= 8 && message.getInt(start + 4) == RPC_CALL
+        ? OptionalInt.of(message.getInt(start))
+        : OptionalInt.empty();
   }
 
   /** Consumes the start of a message. Follows the operations that Linux and libnfs put first. */

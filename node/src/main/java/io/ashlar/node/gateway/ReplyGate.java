@@ -56,6 +56,9 @@ final class ReplyGate extends ChannelInboundHandlerAdapter {
   private int markerBytesLeft = Integer.BYTES;
   private int bodyBytesLeft;
 
+  /** Complete replies that wait for a commit or a generation. */
+  private int held;
+
   ReplyGate(Supplier<CompletableFuture<Void>> commitAttributes, CallTracker calls) {
     this.commitAttributes = commitAttributes;
     this.calls = calls;
@@ -71,6 +74,11 @@ final class ReplyGate extends ChannelInboundHandlerAdapter {
     } finally {
       in.release();
     }
+  }
+
+  /** Stops forwarding calls. Returns whether every forwarded call's reply has been passed on. */
+  boolean quiesce() {
+    return calls.quiesce() && state == State.INSPECTING && held == 0 && released.isEmpty();
   }
 
   /** How many of the next bytes need no inspection. */
@@ -176,11 +184,13 @@ final class ReplyGate extends ChannelInboundHandlerAdapter {
     CompletableFuture<Void> durable =
         setsAttributes ? commitAttributes.get() : CompletableFuture.completedFuture(null);
     Optional<Stamp> late = stamp;
+    held++;
     CompletableFuture<?> stamped = late.isPresent() ? late.get().generation() : durable;
     var _ =
         CompletableFuture.allOf(durable, stamped)
             .whenCompleteAsync(
                 (_, failure) -> {
+                  held--;
                   if (failure == null) {
                     late.ifPresent(it -> it.applyTo(reply));
                     released.add(reply);

@@ -3,6 +3,8 @@ package io.ashlar.node.gateway;
 import static io.netty.buffer.Unpooled.copyInt;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.control.v1.GatewayPlan;
+import io.ashlar.control.v1.GatewayStatus;
 import io.ashlar.control.v1.ShareClient;
 import io.ashlar.control.v1.ShareView;
 import io.ashlar.model.VolumeId;
@@ -40,7 +42,8 @@ final class GaneshaKernelTest {
   @TempDir Path folder;
   private final EventLoopGroup loops = Sockets.newLoops(1);
   private final BlockingQueue<ByteBuf> replies = new LinkedBlockingQueue<>();
-  private Ganesha server;
+  private Export server;
+  private GatewayPlan plan;
   private Channel channel;
   private int xid;
 
@@ -53,13 +56,13 @@ final class GaneshaKernelTest {
         ShareView.newBuilder().setSquash("none").setFsType("ext4").addClients(client).build();
     GatewayFiles files = new GatewayFiles(folder);
     Files.createDirectories(files.config(VOLUME).getParent());
-    server = new Ganesha(VOLUME, mount, () -> share, files);
-    while (!server.isServing()) {
-      assertThat(server.problem()).isEmpty();
+    server = new Export(VOLUME, files);
+    plan = GatewayPlan.newBuilder().setShare(share).setMountPoint(mount.toString()).build();
+    while (!server.apply(plan).getServing()) {
+      assertThat(server.apply(plan).getProblem()).isEmpty();
       Thread.sleep(100);
     }
-    channel = server.connect(loops.next(), client).get();
-    server.addHandlers(channel.pipeline());
+    channel = server.connect(loops.next(), new Hello(VOLUME.value(), 0, "a")).get();
     channel
         .pipeline()
         .addLast(
@@ -80,11 +83,18 @@ final class GaneshaKernelTest {
 
   @AfterEach
   void stop() throws InterruptedException {
-    server.stop();
-    while (!server.hasEnded()) {
+    awaitStop();
+    var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+  }
+
+  private GatewayStatus.Builder unexport() {
+    return server.apply(plan.toBuilder().clearMountPoint().build());
+  }
+
+  private void awaitStop() throws InterruptedException {
+    while (unexport().getRunning()) {
       Thread.sleep(100);
     }
-    var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
   /** A COMPOUND of root, with AUTH_SYS. */
@@ -108,6 +118,21 @@ final class GaneshaKernelTest {
 
   private static ByteBuf sequence(ByteBuf session, int number) {
     return Unpooled.copiedBuffer(copyInt(53), session, copyInt(number, 0, 0, 0));
+  }
+
+  private static ByteBuf ping(int xid) {
+    return copyInt(1 << 31 | 40, xid, 0, 2, 100003, 4, 0, 0, 0, 0, 0);
+  }
+
+  @Test
+  void aPlannedStopAnswersTheCallInFlightAndExecutesNoOther() throws InterruptedException {
+    ByteBuf inFlight = ping(1);
+    channel.writeAndFlush(inFlight.readBytes(20)).sync();
+    assertThat(unexport().getServing()).isFalse();
+    channel.writeAndFlush(Unpooled.copiedBuffer(inFlight, ping(2))).sync();
+    awaitStop();
+    assertThat(replies).extracting(reply -> reply.getInt(0)).containsExactly(1);
+    assertThat(channel.isActive()).isFalse();
   }
 
   @Test
