@@ -102,7 +102,7 @@ final class NoValuesTest extends DefaultsScenario {
 
   /** The command that a message prints after this text, without the program's name. */
   private static String[] printedAfter(String text, String message) {
-    Matcher command = Pattern.compile(Pattern.quote(text) + " +\\w+ (.*)").matcher(message);
+    Matcher command = Pattern.compile(Pattern.quote(text) + " +\\w+ ([^\"\n]*)").matcher(message);
     assertThat(command.find()).as("'%s' in: %s", text, message).isTrue();
     return command.group(1).strip().split(" ");
   }
