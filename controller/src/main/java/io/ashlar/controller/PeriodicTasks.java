@@ -222,7 +222,7 @@ final class PeriodicTasks {
       term.every(
           TICK.multipliedBy(2),
           "deleted-nodes",
-          new DeletedNodeAttachments(cluster, ports.machines(), ports.workloads())::step);
+          new DeletedNodeAttachments(ports.machines(), ports.workloads())::step);
     }
     ports
         .machines()

@@ -66,6 +66,11 @@ final class Bindings implements AutoCloseable {
   }
 
   /** From the cache. */
+  Optional<VolumeId> volumeIn(String persistentVolume) {
+    return bindings.get(persistentVolume).map(Binding::volume);
+  }
+
+  /** From the cache. */
   boolean isRetained(String persistentVolume) {
     return bindings.get(persistentVolume).filter(Binding::retained).isPresent();
   }

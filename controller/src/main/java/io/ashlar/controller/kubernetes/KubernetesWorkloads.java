@@ -13,13 +13,19 @@ import io.fabric8.kubernetes.api.model.AttachedVolume;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentSpec;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +38,9 @@ final class KubernetesWorkloads implements Workloads, AutoCloseable {
   private final KubernetesClient client;
   private final Bindings bindings;
   private final Projection<PendingPod> pending;
+  private final Projection<Attachment> attachments;
+
+  private record Attachment(NodeId node, String persistentVolume) {}
 
   KubernetesWorkloads(KubernetesClient client, Bindings bindings) {
     this.client = client;
@@ -41,6 +50,29 @@ final class KubernetesWorkloads implements Workloads, AutoCloseable {
             client,
             client.pods().inAnyNamespace().withField("status.phase", "Pending"),
             Pods::pending);
+    this.attachments =
+        new Projection<>(
+            client, client.storage().v1().volumeAttachments(), KubernetesWorkloads::attachment);
+  }
+
+  private static Optional<Attachment> attachment(VolumeAttachment object) {
+    VolumeAttachmentSpec spec = object.getSpec();
+    if (!Bindings.DRIVER.equals(spec.getAttacher()) || object.isMarkedForDeletion()) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(spec.getSource().getPersistentVolumeName())
+        .map(volume -> new Attachment(new NodeId(spec.getNodeName()), volume));
+  }
+
+  @Override
+  public Map<NodeId, Set<VolumeId>> attachments() {
+    Map<NodeId, Set<VolumeId>> byNode = new HashMap<>();
+    for (Attachment each : attachments.all().toList()) {
+      bindings
+          .volumeIn(each.persistentVolume())
+          .ifPresent(id -> byNode.computeIfAbsent(each.node(), _ -> new HashSet<>()).add(id));
+    }
+    return byNode;
   }
 
   @Override
@@ -50,6 +82,7 @@ final class KubernetesWorkloads implements Workloads, AutoCloseable {
 
   @Override
   public void close() {
+    attachments.close();
     pending.close();
   }
 

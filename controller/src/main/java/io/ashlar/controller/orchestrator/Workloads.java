@@ -3,6 +3,7 @@ package io.ashlar.controller.orchestrator;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The orchestrator's pods and attachments. Calls block, and throw if it does not respond. */
@@ -12,6 +13,11 @@ public interface Workloads {
   /** From a cache; does not block. */
   default List<PendingPod> pending() {
     return List.of();
+  }
+
+  /** The attachments that are not being deleted, also those of deleted nodes. From a cache. */
+  default Map<NodeId, Set<VolumeId>> attachments() {
+    return Map.of();
   }
 
   /** Deletes a pod with its grace period. */

@@ -38,6 +38,7 @@ final class DeletedNodeTest {
     volume = site.get(() -> site.client().create("data", ModelSite.GIB, 2, "soft", Duration.ZERO));
     site.bind(volume, "data");
     var _ = site.get(() -> site.client().publish(volume, node.id));
+    kubernetes.attachments.put(node.id, Set.of(volume));
   }
 
   private List<Finding> findings(FindingCode code) {
@@ -68,6 +69,14 @@ final class DeletedNodeTest {
     kubernetes.deletedNodes.clear();
     timeline.run(Duration.ofSeconds(10));
     assertThat(findings(FindingCode.NODE_DELETED)).isEmpty();
+  }
+
+  @Test
+  void soDoesANodeThatAshlarHasForgotten() {
+    kubernetes.attachments.put(new NodeId("forgotten"), Set.of(volume));
+    timeline.run(Duration.ofSeconds(10));
+
+    assertThat(kubernetes.forciblyDetached).containsExactly(volume);
   }
 
   @Test

@@ -65,6 +65,7 @@ final class ModelKubernetes
   /** Pods that only a test moves. */
   final Map<NodeId, Workload> otherPods = new TreeMap<>();
 
+  final Map<NodeId, Set<VolumeId>> attachments = new TreeMap<>();
   final List<PendingPod> pendingPods = new ArrayList<>();
   final Set<String> provisioning = new TreeSet<>();
   final Set<VolumeId> forciblyDetached = new TreeSet<>();
@@ -239,6 +240,11 @@ final class ModelKubernetes
   @Override
   public void forceDetach(NodeId node, Set<VolumeId> volumes) {
     forciblyDetached.addAll(volumes);
+  }
+
+  @Override
+  public Map<NodeId, Set<VolumeId>> attachments() {
+    return attachments;
   }
 
   @Override

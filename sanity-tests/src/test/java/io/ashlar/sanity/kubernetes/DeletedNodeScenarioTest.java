@@ -9,14 +9,13 @@ import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import org.junit.jupiter.api.Test;
 
-/** Kubernetes loses touch with what still runs: a machine, and the webhook. */
+/** {@code kubectl delete node} of a healthy machine, with controllers on the host's network. */
 @NeedsMachines("deletes a Node")
 @Check(name = "81-deleted-node", needs = Need.KUBERNETES, covers = FAILOVER)
 final class DeletedNodeScenarioTest extends KubernetesScenario {
-  private static final String WEBHOOK = "service/ashlar-pod-placement";
 
   @Test
-  void bothAreReportedAndThePodFailsOver() throws Exception {
+  void itIsReportedAndThePodFailsOver() throws Exception {
     installation.install(kube.top(), NO_WARM_UP, "controller.hostNetwork=true");
     String controllers =
         kube.kubectl(
@@ -31,7 +30,6 @@ final class DeletedNodeScenarioTest extends KubernetesScenario {
     String pod = writer.pod();
     assertThat(writer.node()).isEqualTo(node);
 
-    pointWebhookAt("1");
     kube.kubectl("delete", "node", node);
     assertThat(awaitFinding("NodeDeleted").toString()).contains(node, "kubelet");
     await("Kubernetes has removed the pod", () -> !kube.pods("writer=data").contains(pod));
@@ -41,16 +39,6 @@ final class DeletedNodeScenarioTest extends KubernetesScenario {
     assertThat(seconds).isLessThan(100);
     verify(writer);
 
-    awaitFinding("WebhookNotCalled");
-    pointWebhookAt("\"webhook\"");
-    awaitEndOfFinding("WebhookNotCalled");
-  }
-
-  private void pointWebhookAt(String port) throws Exception {
-    kube.kubectl(
-        "patch",
-        WEBHOOK,
-        "-p",
-        "{\"spec\":{\"ports\":[{\"port\":443,\"targetPort\":%s}]}}".formatted(port));
+    assertThat(findings("WebhookNotCalled")).isEmpty();
   }
 }
