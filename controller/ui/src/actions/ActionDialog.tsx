@@ -2,13 +2,15 @@ import { useMutation } from "@tanstack/preact-query";
 import { Lock } from "lucide-preact";
 import type { ComponentChildren, VNode } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { explain } from "../api/client";
+import { explain, waitingFor } from "../api/client";
 import { queryClient, useIdentity, useIsTenant } from "../api/queries";
 import { ErrorNotice, Notice } from "../components/Notice";
+import { sentence } from "../model/format";
 import { dialog, showToast } from "../state/overlays";
+import { useStore } from "../state/store";
 
 /** Rights on a namespace's claims suffice for a self-service action. */
-function useIsLocked(selfService?: boolean): boolean {
+export function useIsLocked(selfService?: boolean): boolean {
   const identity = useIdentity().data;
   return identity?.role !== "admin" && !(selfService && identity?.namespaces);
 }
@@ -78,15 +80,17 @@ export function ActionDialog({
   const titleId = useId();
   const locked = useIsLocked(selfService);
   const [typed, setTyped] = useState("");
+  const awaited = useStore(waitingFor);
   const action = useMutation({
     networkMode: "always",
+    onMutate: () => waitingFor.set(""),
     mutationFn: (form: FormData) => run((name) => `${form.get(name) ?? ""}`),
     onSuccess: (message) => {
       showToast(message);
       element.current?.close();
     },
     onError: (error) => {
-      if (!element.current?.open) showToast(`${title} failed: ${error.message}`);
+      if (!element.current?.open) showToast(`${title} failed. ${explain(error)}`);
     },
     onSettled: () => void queryClient.invalidateQueries(),
   });
@@ -109,6 +113,7 @@ export function ActionDialog({
             <input autocomplete="off" value={typed} onInput={(event) => setTyped(event.currentTarget.value)} />
           </label>
         )}
+        {action.isPending && awaited && <Notice tone="neutral" title={sentence(awaited.replace(/ Retry\.$/, ""))} />}
         {action.error ? (
           <ErrorNotice error={action.error} />
         ) : (

@@ -77,6 +77,14 @@ export function RestoreBackup({ backup }: { backup: Backup }) {
   return (
     <ActionDialog title={`Restore ${backup.name}`} verb="Restore" selfService run={run}>
       <p>The original volume does not change.</p>
+      {backup.verification === "damaged" && (
+        <Notice tone="critical" title="This backup is damaged">
+          <p>
+            The restore fails unless its objects have been put back, and leaves an incomplete volume. Prefer another
+            backup.
+          </p>
+        </Notice>
+      )}
       {admin && <Select name="into" label="Restore into" value={into} options={RESTORE_INTO} onChange={setInto} />}
       {into === "claim" ? (
         <>

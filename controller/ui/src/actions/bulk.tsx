@@ -10,7 +10,7 @@ import { ActionButton, ActionDialog } from "./ActionDialog";
 import { useTargetField } from "./backups";
 import { useFinality } from "./finality";
 import { Demote } from "./standbys";
-import { ReplicasField } from "./volumes";
+import { applyReplicas, ReplicasField } from "./volumes";
 
 interface Selection {
   volumes: Volume[];
@@ -69,8 +69,9 @@ function BulkDialog({ volumes, done, each, children, ...dialog }: Props) {
   );
 }
 
-/** Includes the namespace, because claims of several may have the same name. */
-const nameFor = (volume: Volume) => suggestName({ name: displayName(volume) }, timestamp(new Date()));
+/** Ends with a part of the ID, because names that differ only in punctuation get the same suggestion. */
+const nameFor = (volume: Volume) =>
+  suggestName({ name: displayName(volume) }, `${timestamp(new Date())}-${volume.id.slice(-8).replace(/\W/g, "")}`);
 
 function SnapshotAll({ volumes }: Selection) {
   const each = (volume: Volume) =>
@@ -101,10 +102,7 @@ function BackUpAll({ volumes }: Selection) {
 function ReplicateAll({ volumes }: Selection) {
   const [replicas, setReplicas] = useState(Math.max(...volumes.map((volume) => volume.replicas)));
   const reduced = volumes.filter((volume) => volume.replicas > replicas).length;
-  const each = ({ id }: Volume) =>
-    change("PATCH", path`/volumes/${id}`, {
-      parameters: { "ashlar.io/replicas": `${replicas}` },
-    } satisfies Schemas["VolumeChange"]);
+  const each = (volume: Volume) => applyReplicas(volume, replicas);
   return (
     <BulkDialog
       volumes={volumes}
@@ -116,7 +114,7 @@ function ReplicateAll({ volumes }: Selection) {
       <ReplicasField value={replicas} onChange={setReplicas} />
       <p>
         New replicas are built in the background, each on its own node. Writes wait while a volume's failure mode needs
-        more copies than are in sync.
+        more copies than are in sync. A count for which there are too few nodes is refused.
       </p>
       {reduced > 0 && (
         <Notice

@@ -1,16 +1,24 @@
 import { useState } from "preact/hooks";
 import { ApiError, change, path, requireUnused, until } from "../api/client";
-import { useRewindPlan } from "../api/queries";
-import type { Schemas, Volume } from "../api/types";
+import { useRewindPlan, useSnapshots } from "../api/queries";
+import type { Schemas, Snapshot, Volume } from "../api/types";
 import { Age } from "../components/Age";
 import { Notice } from "../components/Notice";
-import { sentence } from "../model/format";
+import { dateTime, sentence } from "../model/format";
 import type { Reader } from "../model/forms";
+import { sortBy } from "../model/listing";
 import { displayName, suggestName } from "../model/volumes";
 import { ActionDialog } from "./ActionDialog";
 import { Field, Select } from "./Fields";
 
 type Plan = Schemas["RewindPlan"];
+
+/** The API knows no local formats, so a time as the timeline shows it stands for the last snapshot of that minute. */
+function pointOf(text: string, snapshots: Snapshot[]): string {
+  const plain = (time: string) => time.replace(/\s+/g, " ").trim();
+  const shown = snapshots.filter(({ created }) => plain(dateTime(created)) === plain(text));
+  return sortBy(shown, ({ created }) => Date.parse(created)).at(-1)?.id ?? text;
+}
 
 async function rewind(volume: Volume, plan: Plan, safetySnapshot: boolean): Promise<string> {
   const url = path`/volumes/${volume.id}/rewind`;
@@ -77,7 +85,7 @@ export function Rewind({
 }) {
   const [to, setTo] = useState(initial);
   const [mode, setMode] = useState(initialMode);
-  const { data: plan, error } = useRewindPlan(volume.id, to);
+  const { data: plan, error } = useRewindPlan(volume.id, pointOf(to, useSnapshots(volume.id).data ?? []));
   const inPlace = mode !== "copy";
   const saved = mode === "replace";
   const kind = volume.claim ? "claim" : "volume";
@@ -105,7 +113,7 @@ export function Rewind({
           ) : error instanceof ApiError ? (
             sentence(error.problem.detail)
           ) : (
-            "An age such as 10m ago, a time with its zone, or a snapshot's name."
+            "An age such as 10m ago, a time with its zone, or a snapshot's name or time."
           )}
         </small>
       </label>

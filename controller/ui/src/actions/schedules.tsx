@@ -81,7 +81,7 @@ export function EditSchedule({ name: existing, spec }: { name?: string; spec?: S
           />
           <Field name="timeZone" label="Time zone" value={spec?.timeZone} hint="Empty for UTC" />
         </div>
-        <Check name="group" label="Take all volumes at one instant" value={spec?.group} />
+        <Check name="group" label="Take all volumes at one instant, not only each pod's" value={spec?.group} />
         <Check name="suspend" label="Suspended" value={spec?.suspend} />
       </MoreFields>
     </ActionDialog>

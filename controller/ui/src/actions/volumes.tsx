@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { change, path, requireUnused } from "../api/client";
+import { ApiError, change, get, hasStatus, path, requireUnused } from "../api/client";
 import { useNodes } from "../api/queries";
 import type { Schemas, Volume } from "../api/types";
 import { Command } from "../components/Command";
@@ -67,6 +67,31 @@ export function ReplicasField({ value, onChange }: { value: number; onChange: (r
   );
 }
 
+/** Only from the count that the dialog has shown, since its warnings depend on that. */
+export async function applyReplicas(shown: Volume, replicas: number): Promise<void> {
+  const url = path`/volumes/${shown.id}`;
+  const body: Schemas["VolumeChange"] = { parameters: { "ashlar.io/replicas": `${replicas}` } };
+  let { revision } = shown;
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await change("PATCH", url, body, revision);
+    } catch (error) {
+      if (!hasStatus(error, 412) || attempt === 5) throw error;
+    }
+    const now = await get<Volume>(url);
+    if (now.replicas !== shown.replicas) {
+      throw new ApiError({
+        status: 412,
+        code: "stale",
+        title: "The replicas were not changed",
+        detail: `another client has set them to ${now.replicas} meanwhile`,
+        remedy: "Close this dialog, and open it again",
+      });
+    }
+    revision = now.revision;
+  }
+}
+
 export function ChangeReplicas({ volume }: { volume: Volume }) {
   const [replicas, setReplicas] = useState(volume.replicas);
   const eligible = useNodes().data?.filter(
@@ -74,9 +99,7 @@ export function ChangeReplicas({ volume }: { volume: Volume }) {
   );
   const removed = volume.replicas - replicas;
   const run = async () => {
-    await change("PATCH", path`/volumes/${volume.id}`, {
-      parameters: { "ashlar.io/replicas": `${replicas}` },
-    } satisfies Schemas["VolumeChange"]);
+    await applyReplicas(volume, replicas);
     return `Set replicas of ${displayName(volume)} to ${replicas}`;
   };
   return (
@@ -105,7 +128,7 @@ export function ChangeReplicas({ volume }: { volume: Volume }) {
       )}
       {removed < 0 && eligible && eligible.length <= replicas && (
         <Notice tone="warning" title={`Only ${plural(eligible.length, "node")} can hold a copy`}>
-          <p>The volume stays degraded or blocked until you add nodes.</p>
+          <p>The volume stays degraded until you add nodes. A count that would stop its writes is refused.</p>
         </Notice>
       )}
     </ActionDialog>

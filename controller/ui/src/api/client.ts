@@ -1,4 +1,5 @@
 import { sentence } from "../model/format";
+import { Store } from "../state/store";
 import { token } from "./session";
 import type { Problem } from "./types";
 
@@ -47,13 +48,14 @@ function invalidToken(): ApiError {
   });
 }
 
-async function request<T>(method: string, url: string, body?: object): Promise<T> {
+async function request<T>(method: string, url: string, body?: object, revision?: string): Promise<T> {
   if (/[^ -~]/.test(token.value)) throw invalidToken(); // not valid in a header
   const response = await fetch(`api/v1${url}`, {
     method,
     headers: {
       ...(token.value && { Authorization: `Bearer ${token.value}` }),
       ...(body && { "Content-Type": "application/json" }),
+      ...(revision && { "If-Match": `"${revision}"` }),
     },
     body: JSON.stringify(body),
     cache: "no-store",
@@ -77,19 +79,27 @@ export async function list<T>(url: string, params: Record<string, string> = {}):
   return page.next ? page.items.concat(await list<T>(url, { ...params, after: page.next })) : page.items;
 }
 
-/** Sends a change and waits for it: repeating a request that is in progress joins it. */
+/** What the last change that is still in progress waits for. */
+export const waitingFor = new Store("");
+
+/**
+ * Sends a change and waits for it: repeating a request that is in progress joins it.
+ * With a revision, the change is refused if the object has another.
+ */
 export async function change<T = void>(
   method: "POST" | "PUT" | "PATCH" | "DELETE",
   url: string,
   body?: object,
+  revision?: string,
 ): Promise<T> {
   const deadline = Date.now() + OPERATION_MILLIS;
   for (let repeated = false; ; repeated = true) {
     try {
-      return await request(method, url, body);
+      return await request(method, url, body, revision);
     } catch (error) {
       if (repeated && method === "DELETE" && hasStatus(error, 404)) return undefined as T;
       if (!(error instanceof ApiError) || error.problem.code !== "in-progress" || Date.now() > deadline) throw error;
+      waitingFor.set(error.problem.detail);
       await new Promise((resolve) => setTimeout(resolve, RETRY_MILLIS));
     }
   }

@@ -79,7 +79,7 @@ export const useRebuild = (lost: string[]) =>
   useObject<Rebuild>(`/what-if?${new URLSearchParams({ nodes: lost.join() })}`);
 export const useNodes = () =>
   useQuery({ queryKey: ["/nodes"], queryFn: () => list<Node>("/nodes"), enabled: !useIsTenant() });
-export const useVolumes = () => useList<Volume>("/volumes", { limit: "1000" });
+export const useVolumes = (finding = "") => useList<Volume>("/volumes", { limit: "1000", ...(finding && { finding }) });
 export const useVolume = (id: string) => useObject<Volume>(path`/volumes/${id}`);
 export const useSnapshots = (volume?: string) => useList<Snapshot>("/snapshots", ofVolume(volume));
 export const useHistory = (id: string) => useObject<Schemas["History"]>(path`/volumes/${id}/history`);
@@ -115,7 +115,7 @@ export const useDirectory = (source: FileSource, directory: string) =>
     ...ONCE,
   });
 
-/** Not polled: an age would select another snapshot while the user reads the plan. */
+/** Polled only while it has obstacles: an age would select another snapshot while the user reads the plan. */
 export function useRewindPlan(volume: string, to: string) {
   const url = path`/volumes/${volume}/rewind-plan?to=${to}`;
   return useQuery({
@@ -123,6 +123,7 @@ export function useRewindPlan(volume: string, to: string) {
     queryFn: () => get<Schemas["RewindPlan"]>(url),
     enabled: to.trim() !== "",
     ...ONCE,
+    refetchInterval: ({ state }) => (state.data?.obstacles.length ? pollMillis() : false),
   });
 }
 

@@ -61,6 +61,12 @@ export function Targets() {
   );
 }
 
+function selection({ volumes = [], namespace, selector }: Schemas["Schedule"]["spec"]): string {
+  const named = volumes.map((each) => (each === "*" ? "all volumes" : each));
+  const claims = `the claims${selector ? ` with ${selector}` : ""} in ${namespace || "every namespace"}`;
+  return [...(namespace || selector ? [claims] : []), ...named].join(", ") || "no volume";
+}
+
 export function Schedules() {
   return (
     <Card title="Schedules" actions={<ActionButton opens={<EditSchedule />}>Add schedule</ActionButton>}>
@@ -78,6 +84,7 @@ export function Schedules() {
                       <code>{spec.cron}</code> · {spec.target ? `to ${spec.target}` : "snapshots"}
                       {spec.keep ? ` · keeps ${spec.keep}` : ""}
                     </small>
+                    <small>Takes {selection(spec)}</small>
                     <p>{capitalize(message)}</p>
                     {warning && <p>{warning}</p>}
                     <Changes edit={<EditSchedule name={name} spec={spec} />} remove={<DeleteSchedule name={name} />} />

@@ -36,7 +36,9 @@ export function Health({ status }: { status: Status }) {
                     <VolumeLink key={volume.id} {...volume} />
                   ))}
                   {finding.volumeCount > VOLUMES_SHOWN && (
-                    <a href={href("volumes")}>and {count(finding.volumeCount - VOLUMES_SHOWN)} more</a>
+                    <a href={href("volumes", "", { finding: finding.code })}>
+                      and {count(finding.volumeCount - VOLUMES_SHOWN)} more
+                    </a>
                   )}
                 </div>
               </div>

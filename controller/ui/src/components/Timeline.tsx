@@ -6,11 +6,11 @@ import { useBackups, useHistory, useSnapshots } from "../api/queries";
 import type { Volume } from "../api/types";
 import { backupCondition, drillCondition } from "../model/backups";
 import { bytes, capitalize, dateTime } from "../model/format";
-import { href } from "../model/route";
 import { type Moment, type Point, timeline } from "../model/timeline";
 import { useParam } from "../state/location";
 import { Age } from "./Age";
 import { Badge } from "./Badge";
+import { FilesLink } from "./FilesLink";
 import { Choices } from "./Filters";
 import { Loaded } from "./Loaded";
 import { Notice } from "./Notice";
@@ -68,9 +68,11 @@ function Actions({ volume, moment }: { volume: Volume; moment: Moment }) {
     const { snapshot } = moment;
     return (
       <div class="row">
-        <ActionButton selfService opens={<Rewind volume={volume} initial={snapshot.name} />}>
-          Rewind
-        </ActionButton>
+        {volume.state !== "Deleted" && (
+          <ActionButton selfService opens={<Rewind volume={volume} initial={snapshot.name} />}>
+            Rewind
+          </ActionButton>
+        )}
         <ActionButton opens={<CloneSnapshot snapshot={snapshot} />}>Clone</ActionButton>
         <ActionButton kind="danger" opens={<DeleteSnapshot snapshot={snapshot} />}>
           Delete
@@ -78,7 +80,7 @@ function Actions({ volume, moment }: { volume: Volume; moment: Moment }) {
       </div>
     );
   }
-  if (moment.kind === "earlier" && moment.point.kind === "snapshot") {
+  if (moment.kind === "earlier" && moment.point.kind === "snapshot" && volume.state !== "Deleted") {
     return (
       <ActionButton selfService opens={<Rewind volume={volume} initial={moment.point.id} initialMode="copy" />}>
         Copy
@@ -87,7 +89,7 @@ function Actions({ volume, moment }: { volume: Volume; moment: Moment }) {
   }
   return moment.kind === "backup" && moment.backup.state === "ready" ? (
     <div class="row">
-      <a href={href("backups", moment.backup.id)}>Files</a>
+      <FilesLink backup={moment.backup.id} />
       <ActionButton selfService opens={<RestoreBackup backup={moment.backup} />}>
         Restore
       </ActionButton>
@@ -148,9 +150,11 @@ export function Timeline({ volume }: { volume: Volume }) {
     <Card
       title="Timeline"
       actions={
-        <ActionButton selfService opens={<Rewind volume={volume} />}>
-          Rewind to a time
-        </ActionButton>
+        volume.state !== "Deleted" && (
+          <ActionButton selfService opens={<Rewind volume={volume} />}>
+            Rewind to a time
+          </ActionButton>
+        )
       }
     >
       {history?.forked && (

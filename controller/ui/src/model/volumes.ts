@@ -15,6 +15,7 @@ const STATES: Record<Volume["state"], Condition> = {
   CorruptBlocks: { label: "Corrupt blocks", tone: "warning" },
   Unverified: { label: "Unverified", tone: "warning" },
   Fencing: { label: "Fencing", tone: "warning" },
+  Incomplete: { label: "Incomplete", tone: "warning" },
   Creating: { label: "Creating", tone: "busy" },
   Deleting: { label: "Deleting", tone: "busy" },
   Healthy: { label: "Healthy", tone: "ok" },

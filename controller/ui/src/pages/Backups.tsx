@@ -7,6 +7,7 @@ import { Age } from "../components/Age";
 import { Restores, Schedules, Targets } from "../components/BackupCards";
 import { Badge } from "../components/Badge";
 import { TransferProgress } from "../components/Bars";
+import { FilesLink } from "../components/FilesLink";
 import { SearchBox } from "../components/Filters";
 import { Loaded } from "../components/Loaded";
 import { Mirrors } from "../components/Mirrors";
@@ -15,7 +16,6 @@ import { type Column, Table } from "../components/Table";
 import { backupCondition, backupSource } from "../model/backups";
 import { bytes, capitalize } from "../model/format";
 import { search, sortBy } from "../model/listing";
-import { href } from "../model/route";
 import { displayName } from "../model/volumes";
 import { useParam } from "../state/location";
 
@@ -73,7 +73,7 @@ const COLUMNS: Column<Backup>[] = [
       <div class="row">
         {backup.state === "ready" && (
           <>
-            <a href={href("backups", backup.id)}>Files</a>
+            <FilesLink backup={backup.id} />
             <ActionButton selfService opens={<RestoreBackup backup={backup} />}>
               Restore
             </ActionButton>

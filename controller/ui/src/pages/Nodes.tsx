@@ -3,15 +3,16 @@ import { useState } from "preact/hooks";
 import { ActionButton } from "../actions/ActionDialog";
 import { AddDisk, DiskActions } from "../actions/disks";
 import { NodeActions } from "../actions/nodes";
-import { useNodes } from "../api/queries";
+import { useNodes, useStatus } from "../api/queries";
 import type { Disk, Node } from "../api/types";
 import { Badge } from "../components/Badge";
 import { SpaceBar } from "../components/Bars";
 import { SearchBox } from "../components/Filters";
 import { Loaded } from "../components/Loaded";
+import { Notice } from "../components/Notice";
 import { Empty, Page } from "../components/Page";
 import { ZoneName } from "../components/Zone";
-import { bytes, capitalize, plural } from "../model/format";
+import { bytes, capitalize, plural, sentence } from "../model/format";
 import { search } from "../model/listing";
 import { byZone, nodeCondition, spaceOf } from "../model/nodes";
 import { href } from "../model/route";
@@ -75,6 +76,17 @@ function PeerLinks({ node }: { node: Node }) {
   );
 }
 
+function DrainObstacle({ node }: { node: Node }) {
+  const finding = useStatus().data?.findings.find(
+    ({ code, message }) => code === "DrainBlocked" && message.includes(` node ${node.name} `),
+  );
+  return finding ? (
+    <Notice tone="warning" title={finding.message}>
+      <p>{sentence(finding.remedy)}</p>
+    </Notice>
+  ) : null;
+}
+
 function NodeCard({ node }: { node: Node }) {
   const [managing, setManaging] = useState(false);
   return (
@@ -89,6 +101,7 @@ function NodeCard({ node }: { node: Node }) {
           {node.computeOnly && " · compute-only"}
         </small>
       </div>
+      <DrainObstacle node={node} />
       <div class="links muted">
         <a href={href("volumes", "", { node: node.name })}>{plural(node.copies, "replica")}</a>
         <span>{node.attached} attached</span>

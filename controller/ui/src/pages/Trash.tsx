@@ -60,14 +60,14 @@ const COLUMNS: Column<Trashed>[] = [
 export function Trash() {
   const [query] = useParam("q");
   return (
-    <Page title="Trash" subtitle="A pool that is about to fill purges the oldest of these early.">
+    <Page title="Trash" subtitle="The oldest of these are purged early when live volumes need their space.">
       <Loaded query={useTrash()}>
         {(volumes) =>
           volumes.length === 0 ? (
             <div class="card">
               <Empty title="The trash is empty">
-                Deleted volumes come here only if the chart value trash.keepDeleted or their parameter keep-deleted is
-                set.
+                Deleted volumes stay here for 24 hours, unless the chart value trash.keepDeleted or their parameter
+                keep-deleted says otherwise.
               </Empty>
             </div>
           ) : (

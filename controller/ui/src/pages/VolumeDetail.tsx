@@ -1,5 +1,6 @@
 import { ActionButton } from "../actions/ActionDialog";
 import { BackUp } from "../actions/backups";
+import { GrowVolume, KeepDeleted } from "../actions/provisioning";
 import { ForceDetach, Salvage } from "../actions/recovery";
 import { TakeSnapshot } from "../actions/snapshots";
 import { ChangeDiskClass, ChangeReplicas, Clone, DeleteVolume, Flatten } from "../actions/volumes";
@@ -72,6 +73,10 @@ function Actions({ volume }: { volume: Volume }) {
       <ActionButton opens={<Clone source={volume} from={{ fromVolume: volume.id }} />}>Clone volume</ActionButton>
       {volume.link?.flattening === false && <ActionButton opens={<Flatten volume={volume} />}>Flatten</ActionButton>}
       <ActionButton opens={<ChangeReplicas volume={volume} />}>Change replicas</ActionButton>
+      <ActionButton selfService={volume.claim !== undefined} opens={<GrowVolume volume={volume} />}>
+        Grow
+      </ActionButton>
+      <ActionButton opens={<KeepDeleted volume={volume} />}>Time in the trash</ActionButton>
       {otherClass && <ActionButton opens={<ChangeDiskClass volume={volume} />}>Change disk class</ActionButton>}
       {salvageNodes(volume).length > 0 && (
         <ActionButton kind="danger" opens={<Salvage volume={volume} />}>
@@ -97,13 +102,27 @@ function VolumePage({ volume }: { volume: Volume }) {
   return (
     <Page
       title={displayName(volume)}
-      actions={volume.state === "Deleted" ? <a href={href("trash")}>Open the trash</a> : <Actions volume={volume} />}
+      actions={
+        volume.state === "Deleted" ? (
+          volume.inTrash !== false && <a href={href("trash")}>Open the trash</a>
+        ) : (
+          <Actions volume={volume} />
+        )
+      }
       subtitle={
         <>
           <Badge {...volumeCondition(volume.state)} /> {capitalize(volume.message)}
         </>
       }
     >
+      {volume.inTrash === false && volume.state === "Deleted" && (
+        <Notice tone="neutral" title="Only its snapshots remain">
+          <p>
+            The volume cannot be restored, but a snapshot can be cloned. Its replicas go with its last snapshot or
+            linked clone.
+          </p>
+        </Notice>
+      )}
       {volume.faults?.map(({ kind, detail }) => (
         <Notice key={kind} tone="critical" title={volumeCondition(kind).label}>
           <p>{sentence(detail)}</p>

@@ -1,6 +1,8 @@
 import { X } from "lucide-preact";
 import { useMemo, useState } from "preact/hooks";
+import { ActionButton } from "../actions/ActionDialog";
 import { BulkActions } from "../actions/bulk";
+import { CreateVolume } from "../actions/provisioning";
 import { useIo, useVolumes } from "../api/queries";
 import type { Volume } from "../api/types";
 import { Badge } from "../components/Badge";
@@ -41,9 +43,10 @@ function columns(ticked: ReadonlySet<string>, toggle: (id: string) => void, io?:
     {
       title: "State",
       sort: ({ state }) => stateRank(state),
-      cell: ({ state, faults }) => (
+      cell: ({ state, faults, inTrash }) => (
         <div class="chips">
           <Badge {...volumeCondition(state)} />
+          {state === "Deleted" && inTrash === false && <small>Only snapshots remain</small>}
           {faults
             ?.filter(({ kind }) => kind !== state)
             .map(({ kind }) => (
@@ -156,11 +159,20 @@ function VolumeList({ volumes }: { volumes: Volume[] }) {
 }
 
 export function Volumes() {
+  const [finding, setFinding] = useParam("finding");
   return (
-    <Page title="Volumes">
-      <Loaded query={useVolumes()}>
+    <Page title="Volumes" actions={<ActionButton opens={<CreateVolume />}>Create volume</ActionButton>}>
+      {finding && (
+        <div class="row">
+          <button type="button" aria-pressed="true" onClick={() => setFinding("")}>
+            Named by {finding}
+            <X />
+          </button>
+        </div>
+      )}
+      <Loaded query={useVolumes(finding)}>
         {(volumes) =>
-          volumes.length > 0 ? (
+          volumes.length > 0 || finding ? (
             <VolumeList volumes={volumes} />
           ) : (
             <div class="card">

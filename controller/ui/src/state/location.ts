@@ -1,11 +1,15 @@
 import { href, parseRoute } from "../model/route";
+import { dialog } from "./overlays";
 import { Store, useStore } from "./store";
 
 export const route = new Store(parseRoute(""));
 
 export function followLocation(): void {
   const update = () => route.set(parseRoute(location.hash));
-  addEventListener("hashchange", update);
+  addEventListener("hashchange", () => {
+    dialog.set(undefined); // it belongs to the page that was left
+    update();
+  });
   update();
 }
 
