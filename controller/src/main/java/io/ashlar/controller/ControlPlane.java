@@ -297,7 +297,9 @@ final class ControlPlane {
   private void reportDependencies() {
     nodesService.onHeartbeat((heartbeat, _) -> observeHeartbeat(heartbeat));
     status.include(() -> DependencyFindings.of(dependencyProblems(), stats::disksOf));
-    integrations.keyCopies().ifPresent(it -> status.include(() -> KeyFindings.of(it.atRisk())));
+    integrations
+        .keyCopies()
+        .ifPresent(it -> status.include(() -> KeyFindings.of(it, backups.catalog())));
     metrics.showDependencies(this::dependencyProblems);
   }
 

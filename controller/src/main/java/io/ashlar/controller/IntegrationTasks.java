@@ -13,6 +13,7 @@ import io.ashlar.controller.keys.internal.KeyCopies;
 import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.kubernetes.internal.ControllerSpread;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.internal.progress.Dependencies;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.KeySources;
@@ -79,6 +80,12 @@ final class IntegrationTasks implements AutoCloseable {
                             cluster.volumes().cached().values().stream()
                                 .flatMap(it -> it.key().stream()),
                             catalog.wrappedKeys()),
+                    () ->
+                        Stream.concat(
+                            cluster.volumes().cached().values().stream()
+                                .filter(VolumeRecord::exists)
+                                .flatMap(it -> it.key().stream()),
+                            catalog.targetKeys()),
                     backend.store(),
                     cluster.volumes()::allowsLevel));
     keyCopies.ifPresent(it -> periodic.every(OFTEN, "key-copies", it::refresh));

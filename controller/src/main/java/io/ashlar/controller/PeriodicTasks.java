@@ -31,6 +31,7 @@ import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.ReconcileLoop;
 import io.ashlar.controller.reconcile.internal.CopyWatchdog;
+import io.ashlar.controller.reconcile.internal.OwnerRecorder;
 import io.ashlar.controller.reconcile.internal.TrashCollector;
 import io.ashlar.controller.reconcile.internal.TrashEvacuator;
 import io.ashlar.controller.reconcile.internal.TrashReclaimer;
@@ -200,6 +201,8 @@ final class PeriodicTasks {
         TICK.multipliedBy(2),
         "label-sync",
         new ClaimLabelSync(cluster, ports.claims(), events, clock)::step);
+    term.every(
+        TICK.multipliedBy(2), "namespace-owners", new OwnerRecorder(cluster, ports.claims())::step);
     term.every(
         TICK.multipliedBy(5),
         "auto-expand",

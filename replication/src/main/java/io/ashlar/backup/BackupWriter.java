@@ -6,6 +6,7 @@ import io.ashlar.backup.internal.ScratchSpace;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.Internal;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -37,6 +38,9 @@ public final class BackupWriter {
 
   /** Of the indexes that are kept between planning a section and uploading it. */
   private static final int HELD_ENTRIES_MAX = 8192;
+
+  /** In storage that does not verify its content, each inherited section is read this often. */
+  private static final long REREAD_MILLIS = Duration.ofDays(28).toMillis();
 
   private final Repository repository;
   private final VolumeObjects objects;
@@ -209,12 +213,14 @@ public final class BackupWriter {
     for (Map.Entry<Integer, String> each : parent.root().sections().entrySet()) {
       int section = each.getKey();
       String name = each.getValue();
-      if (!checks.isDue(section)
+      boolean reread = isDueForReread(parent.manifest(), section);
+      if (!reread
+          && !checks.isDue(section)
           && checks.confirm(CheckRecord.Fact.INHERITABLE, section, Set.of(name))) {
         intact.put(section, name);
       } else {
         pipeline.submit(
-            buffers -> unlessDamaged(() -> Optional.of(checked(section, name, buffers))),
+            buffers -> unlessDamaged(() -> Optional.of(checked(section, name, reread, buffers))),
             index ->
                 index.ifPresentOrElse(it -> intact.put(section, it), () -> damaged.add(section)));
       }
@@ -222,13 +228,26 @@ public final class BackupWriter {
     pipeline.drain();
   }
 
+  /** Each section has its own day of the month, so that the reads spread over the backups. */
+  private boolean isDueForReread(Manifest parent, int section) {
+    if (objects.store().verifiesContent()) {
+      return false;
+    }
+    long phase =
+        Math.floorMod(
+            (draft.volume().id().hashCode() + (long) section) * 0x9E3779B97F4A7C15L, REREAD_MILLIS);
+    return Math.floorDiv(draft.snapshot().createdMillis() + phase, REREAD_MILLIS)
+        != Math.floorDiv(parent.snapshot().createdMillis() + phase, REREAD_MILLIS);
+  }
+
   /** Returns the index to inherit: a new one if that spares the next backup a download. */
-  private String checked(int section, String name, PackPipeline.Buffers buffers) {
+  private String checked(int section, String name, boolean reread, PackPipeline.Buffers buffers) {
     SectionCheck check = new SectionCheck(objects, section, Instant.MIN, buffers.stored(), meter);
-    return check
-        .renewed(check.check(name))
-        .map(index -> writeIndex(objects.section(section), index))
-        .orElse(name);
+    SectionIndex index = check.check(name);
+    if (reread) {
+      check.reread(index);
+    }
+    return check.renewed(index).map(it -> writeIndex(objects.section(section), it)).orElse(name);
   }
 
   private String writeIndex(String folder, Object index) {

@@ -15,14 +15,30 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Objects as files below a directory, which must exist. */
+/** Objects as files below a directory, which must exist. Only their owner can read them. */
 public final class DirectoryStore implements ObjectStore {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryStore.class);
+  private static final Set<PosixFilePermission> PRIVATE =
+      PosixFilePermissions.fromString("rwx------");
+
+  /** Those in which releases up to 0.8.0 left data, names or keys readable. */
+  private static final List<String> FOLDERS =
+      List.of("data", "manifests", "keys", "progress", "history");
+
   private final Path root;
+  private final AtomicBoolean tightened = new AtomicBoolean();
 
   public DirectoryStore(Path root) {
     this.root = root;
@@ -38,7 +54,10 @@ public final class DirectoryStore implements ObjectStore {
     // Begins like the object's name, so that pruning also removes what a crash leaves.
     Path partial = root.resolve(key + "." + UUID.randomUUID() + ".tmp");
     try {
-      Files.createDirectories(file.getParent());
+      if (!tightened.getAndSet(true)) {
+        tighten();
+      }
+      Files.createDirectories(file.getParent(), PosixFilePermissions.asFileAttribute(PRIVATE));
       try {
         write(partial, content.duplicate());
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
@@ -57,9 +76,28 @@ public final class DirectoryStore implements ObjectStore {
     }
   }
 
+  /** Not the root, which may be a share that others use too. */
+  private void tighten() {
+    for (String name : FOLDERS) {
+      Path folder = root.resolve(name);
+      try {
+        if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
+            && !PRIVATE.containsAll(Files.getPosixFilePermissions(folder))) {
+          Files.setPosixFilePermissions(folder, PRIVATE);
+        }
+      } catch (IOException refused) { // as on a share whose modes its mount options fix
+        LOG.warn(
+            "event=backup_folder_not_private path={} reason=\"{}\"", folder, refused.toString());
+      }
+    }
+  }
+
   private static void write(Path file, ByteBuffer content) throws IOException {
     try (FileChannel out =
-        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        FileChannel.open(
+            file,
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
       while (content.hasRemaining()) {
         out.write(content);
       }
@@ -125,6 +163,11 @@ public final class DirectoryStore implements ObjectStore {
     } catch (IOException failed) {
       throw failure("delete", key, failed);
     }
+  }
+
+  @Override
+  public boolean verifiesContent() {
+    return false;
   }
 
   private BackupException failure(String verb, String key, Exception cause) {

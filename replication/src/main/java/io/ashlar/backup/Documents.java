@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The JSON of a repository: unknown fields are ignored, missing ones are an error. */
 final class Documents {
@@ -20,7 +23,29 @@ final class Documents {
               DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .build();
 
+  static final int PAGE_START_BYTES = 256;
+  private static final Pattern WEB_PAGE =
+      Pattern.compile(
+          "(?i)\\s*(<!doctype html|<html|<head|<meta|<script|<body|<!--|<\\?xml[^>]*>\\s*<(!doctype"
+              + " )?html)");
+
   private Documents() {}
+
+  /**
+   * A proxy can answer with its login page and the status 200, which says nothing of the object.
+   */
+  static void requireNoWebPage(String key, ByteBuffer content) {
+    ByteBuffer start =
+        content.slice(content.position(), Math.min(content.remaining(), PAGE_START_BYTES));
+    if (WEB_PAGE
+        .matcher(StandardCharsets.UTF_8.decode(start).toString().replace("\ufeff", ""))
+        .lookingAt()) {
+      throw BackupException.retryable(
+          "the request for %s was answered with a web page, such as a proxy's login: check the"
+              + " endpoint, and log in to the proxy or exempt the host in NO_PROXY",
+          key);
+    }
+  }
 
   static byte[] encode(Object document) {
     try {
@@ -52,6 +77,7 @@ final class Documents {
       }
       if (manifest.path("volume") instanceof ObjectNode volume) {
         volume.putIfAbsent("claimMetadata", volume.nullNode());
+        volume.putIfAbsent("namespaceUid", volume.nullNode());
       }
       return JSON.treeToValue(manifest, type);
     }

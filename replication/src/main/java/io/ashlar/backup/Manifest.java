@@ -178,6 +178,7 @@ public record Manifest(
    * @param fileSystem that it was created for; empty for a raw block volume
    * @param origins volumes that its encrypted blocks were written to, itself last
    * @param claimMetadata absent up to 0.3.0
+   * @param namespaceUid absent up to 0.8.0, and without Kubernetes
    */
   public record Volume(
       @StoredAs("id") String id,
@@ -190,8 +191,11 @@ public record Manifest(
       @StoredAs("keyCheck") String keyCheck,
       @StoredAs("origins") List<Origin> origins,
       @StoredAs(value = "claimMetadata", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-          Optional<ClaimMetadata> claimMetadata) {
+          Optional<ClaimMetadata> claimMetadata,
+      @StoredAs(value = "namespaceUid", since = 9) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+          Optional<String> namespaceUid) {
     public Volume {
+      namespaceUid = Objects.requireNonNullElse(namespaceUid, Optional.empty());
       id = new VolumeId(id).value();
       parameters = new TreeMap<>(parameters);
       origins = List.copyOf(origins);
@@ -219,6 +223,22 @@ public record Manifest(
           wrappedKey,
           keyCheck,
           origins,
+          Optional.empty(),
+          Optional.empty());
+    }
+
+    Volume withoutNamespaceUid() {
+      return new Volume(
+          id,
+          name,
+          namespace,
+          claim,
+          fileSystem,
+          parameters,
+          wrappedKey,
+          keyCheck,
+          origins,
+          claimMetadata,
           Optional.empty());
     }
 
@@ -368,6 +388,24 @@ public record Manifest(
         lineage,
         intervalSeconds,
         next,
+        members);
+  }
+
+  public Manifest withoutNamespaceUid() {
+    return new Manifest(
+        id,
+        name,
+        schedule,
+        group,
+        groupSize,
+        volume.withoutNamespaceUid(),
+        snapshot,
+        content,
+        role,
+        sameAs,
+        lineage,
+        intervalSeconds,
+        hookFailure,
         members);
   }
 

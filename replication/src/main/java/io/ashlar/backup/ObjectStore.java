@@ -56,6 +56,11 @@ public interface ObjectStore extends AutoCloseable {
   /** A missing object is no error. */
   void delete(String key);
 
+  /** Whether the storage finds and repairs silent corruption by itself, as object stores do. */
+  default boolean verifiesContent() {
+    return true;
+  }
+
   @Override
   default void close() {}
 }

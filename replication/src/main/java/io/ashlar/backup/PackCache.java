@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * The packs that were read last, verified and decompressed, in a scratch file. The blocks of an
- * encrypted volume stay encrypted there. Belongs to one thread.
+ * The packs that were read last, verified and decompressed, in a scratch file. Belongs to one
+ * thread.
  */
 final class PackCache implements AutoCloseable {
   /** About 256 MiB. One read can need a pack of every increment of its section. */
@@ -24,9 +24,10 @@ final class PackCache implements AutoCloseable {
   private final PackPipeline.Buffers buffers = PackPipeline.Buffers.allocate(arena);
   private final LinkedHashMap<String, Cached> cached = new LinkedHashMap<>(SLOTS, 0.75f, true);
   private final BitSet usedSlots = new BitSet();
+  private long downloads;
 
   /** Each run's first and end block within the section, and its offset within the slot. */
-  private record Cached(int slot, int[] firsts, int[] ends, int[] offsets) {}
+  private record Cached(long generation, int slot, int[] firsts, int[] ends, int[] offsets) {}
 
   PackCache(VolumeObjects objects, ScratchFile file) {
     this.objects = objects;
@@ -53,7 +54,9 @@ final class PackCache implements AutoCloseable {
       if (next >= 0 && next < pack.ends[run]) {
         ByteBuffer bytes =
             file.read(
-                offset(pack.slot) + pack.offsets[run], pack.offsets[run + 1] - pack.offsets[run]);
+                pack.generation,
+                offset(pack.slot) + pack.offsets[run],
+                ByteBuffer.allocate(pack.offsets[run + 1] - pack.offsets[run]));
         Pack.parse(bytes, 0, Long.MAX_VALUE).forEach(visitor);
       }
     }
@@ -78,9 +81,10 @@ final class PackCache implements AutoCloseable {
       usedSlots.clear(cached.pollFirstEntry().getValue().slot);
     }
     int slot = usedSlots.nextClearBit(0);
-    file.write(offset(slot), buffers.raw());
+    file.write(++downloads, offset(slot), buffers.raw());
     usedSlots.set(slot);
     return new Cached(
+        downloads,
         slot,
         runs.stream().mapToInt(it -> (int) (it.firstBlock() - base)).toArray(),
         runs.stream().mapToInt(it -> (int) (it.endBlock() - base)).toArray(),

@@ -38,6 +38,9 @@ public final class Pruner {
   /** How long a tombstone keeps fencing a stale writer. */
   private static final Duration TOMBSTONE_LIFE = Duration.ofDays(30);
 
+  /** S3 refuses the requests of a clock that is further off. */
+  private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(15);
+
   private static final int SECTIONS_AT_ONCE = 16;
 
   /** Earlier releases read no bundle, so a schedule of ordinary pace never gets one. */
@@ -55,6 +58,9 @@ public final class Pruner {
   private final int namesMax;
   private final String backup;
 
+  /** False if the store has refused the backup's tombstone, as a full one does. */
+  private final boolean marked;
+
   /** Other deleted backups with an object that the bucket refused to delete. */
   private final Set<String> retained = ConcurrentHashMap.newKeySet();
 
@@ -68,8 +74,9 @@ public final class Pruner {
    */
   private record Tree(String root, Optional<String> pin) {}
 
-  private Pruner(VolumeObjects objects, String backup, int namesMax) {
+  private Pruner(VolumeObjects objects, String backup, boolean marked, int namesMax) {
     this.backup = backup;
+    this.marked = marked;
     this.objects = objects;
     this.namesMax = namesMax;
     this.tombstones = listTombstones();
@@ -85,7 +92,12 @@ public final class Pruner {
   public static void deleteWithoutSweep(Repository repository, String volume, String backup) {
     require(Manifest.isId(backup), "invalid backup id '%s'", backup);
     VolumeObjects objects = repository.of(volume);
-    var _ = objects.markDeleted(backup);
+    try {
+      var _ = objects.markDeleted(backup);
+    } catch (BackupException refused) {
+      delete(repository, volume, backup);
+      return;
+    }
     // Even an expired lease is left to the full deletion, which reads the storage's clock.
     if (ReadLease.holders(objects.store(), Instant.MIN).contains(backup)) {
       delete(repository, volume, backup);
@@ -97,9 +109,9 @@ public final class Pruner {
   static void delete(Repository repository, String volume, String backup, int namesMax) {
     require(Manifest.isId(backup), "invalid backup id '%s'", backup);
     VolumeObjects objects = repository.of(volume);
-    boolean stamped = objects.markDeleted(backup);
     try {
-      Pruner pruner = new Pruner(objects, backup, namesMax);
+      boolean stamped = markDeleted(objects, backup, namesMax);
+      Pruner pruner = new Pruner(objects, backup, true, namesMax);
       pruner.collect(stamped);
       if (repository.bundlesTombstones()) {
         pruner.bundleTombstones();
@@ -115,18 +127,57 @@ public final class Pruner {
   }
 
   /**
+   * A full store refuses the tombstone too. The backup is then swept first, and the missing
+   * manifest keeps writers from building on it. The deletion ends only with the tombstone, because
+   * objects that other backups still share need it.
+   */
+  private static boolean markDeleted(VolumeObjects objects, String backup, int namesMax) {
+    try {
+      return objects.markDeleted(backup);
+    } catch (BackupException refused) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw refused;
+      }
+      LOG.warn("event=tombstone_refused backup={} reason=\"{}\"", backup, refused.getMessage());
+    }
+    requireClosed(objects, backup);
+    objects.store().list(objects.manifests() + backup, it -> objects.store().delete(it.key()));
+    new Pruner(objects, backup, false, namesMax).collect(true);
+    try {
+      return objects.markDeleted(backup);
+    } catch (BackupException refused) {
+      throw BackupException.retryable(
+          "its space is reclaimed, but the target still takes no upload: %s", refused.getMessage());
+    }
+  }
+
+  /** Without a new object there is no reading of the storage's clock, so this node's counts. */
+  private static void requireClosed(VolumeObjects objects, String backup) {
+    if (ReadLease.holders(objects.store(), Instant.now().minus(CLOCK_SKEW_MAX)).contains(backup)) {
+      throw stillOpen();
+    }
+  }
+
+  private static BackupException stillOpen() {
+    return BackupException.retryable(
+        "the backup is open, and is deleted once its readers have closed it");
+  }
+
+  /**
    * @param stamped whether the backup's tombstone was just written, and so shows the storage's time
    */
   private void collect(boolean stamped) {
     Set<String> deleted = Set.copyOf(tombstones.keySet());
     // After the tombstones: a reader writes its lease, and then looks for a tombstone.
-    Set<String> open = ReadLease.expire(objects.store(), Collections.max(tombstones.values()));
+    Set<String> open =
+        marked
+            ? ReadLease.expire(objects.store(), Collections.max(tombstones.values()))
+            : ReadLease.holders(objects.store(), Instant.now().minus(CLOCK_SKEW_MAX));
     if (!stamped && !Collections.disjoint(open, deleted)) {
       open = ReadLease.expire(objects.store(), ReadLease.storageTime(objects.store()));
     }
     if (open.contains(backup)) {
-      throw BackupException.retryable(
-          "the backup is open, and is deleted once its readers have closed it");
+      throw stillOpen();
     }
     tombstones.keySet().removeAll(open);
     List<Tree> trees = new ArrayList<>();
@@ -154,6 +205,9 @@ public final class Pruner {
         .store()
         .list(objects.tombstones(), object -> found.put(object.name(), object.modified()));
     found.keySet().removeIf(name -> !Manifest.isId(name));
+    if (!marked) {
+      found.putIfAbsent(backup, Instant.EPOCH);
+    }
     return found;
   }
 

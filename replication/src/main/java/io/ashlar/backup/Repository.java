@@ -40,6 +40,9 @@ public final class Repository {
   private final int featureLevel;
   private final DocumentCache cache;
 
+  /** The key that its marker should name, if it was opened without one. */
+  private final Optional<String> unmarked;
+
   private record Written(String backup, CheckRecord checks) {}
 
   record Marker(int format) {}
@@ -47,7 +50,12 @@ public final class Repository {
   record EncryptedMarker(int format, String key) {}
 
   private Repository(
-      ObjectStore store, Optional<ObjectCipher> cipher, int featureLevel, DocumentCache cache) {
+      ObjectStore store,
+      Optional<ObjectCipher> cipher,
+      int featureLevel,
+      DocumentCache cache,
+      Optional<String> unmarked) {
+    this.unmarked = unmarked;
     this.cache = cache;
     this.store = store;
     this.cipher = cipher;
@@ -56,38 +64,39 @@ public final class Repository {
 
   /** The same repository, for writers that may store what this feature level allows. */
   public Repository atLevel(int featureLevel) {
-    return new Repository(store, cipher, featureLevel, cache);
+    return new Repository(store, cipher, featureLevel, cache, unmarked);
   }
 
   /** The same repository, for scans and deletions that need not read unchanged documents again. */
   @Internal
   public Repository caching(DocumentCache documents) {
-    return new Repository(store, cipher, featureLevel, documents);
+    return new Repository(store, cipher, featureLevel, documents, unmarked);
   }
 
   boolean bundlesTombstones() {
     return Feature.TOMBSTONE_BUNDLES.enabledAt(featureLevel);
   }
 
-  /** The marker tells a repository from an unmounted directory or a mistyped prefix. */
+  /**
+   * The marker, or else a manifest, tells a repository from an unmounted directory or a mistyped
+   * prefix.
+   */
   public static Repository open(ObjectStore store) {
     return open(store, Optional.empty());
   }
 
   /** A wrong key fails here, so that it is never taken for damage. */
   public static Repository open(ObjectStore store, Optional<DataKey> key) {
-    String needed =
-        keyId(store)
-            .orElseThrow(
-                () ->
-                    BackupException.permanent(
-                        "there is no backup repository at the target (%s is missing): check its"
-                            + " URL, and that a directory is shared by all nodes",
-                        MARKER));
+    Optional<String> marked = marked(store);
+    String needed = marked.orElseGet(() -> keyIdByManifest(store, key));
     String given = key.map(DataKey::check).orElse("");
     if (needed.equals(given)) {
       return new Repository(
-          store, key.map(ObjectCipher::new), FeatureLevel.FIRST, DocumentCache.NONE);
+          store,
+          key.map(ObjectCipher::new),
+          FeatureLevel.FIRST,
+          DocumentCache.NONE,
+          marked.isPresent() ? Optional.empty() : Optional.of(needed));
     }
     if (needed.isEmpty()) {
       throw RepositoryKeys.notEncrypted();
@@ -98,6 +107,37 @@ public final class Repository {
             "wrong key: the repository is encrypted with key %s, not %s", needed, given);
   }
 
+  private static String keyIdByManifest(ObjectStore store, Optional<DataKey> key) {
+    ManifestSample sample =
+        ManifestSample.in(store)
+            .orElseThrow(
+                () ->
+                    BackupException.permanent(
+                        "there is no backup repository at the target (%s is missing): check its"
+                            + " URL, and that a directory is shared by all nodes",
+                        MARKER));
+    if (sample.isPlain()) {
+      return "";
+    }
+    return key.filter(sample::opensWith).map(DataKey::check).orElse("unknown");
+  }
+
+  /** Writes the marker again if the repository was opened without it, and says whether. */
+  public boolean restoreMarker() {
+    if (unmarked.isPresent()) {
+      Object marker =
+          unmarked.get().isEmpty()
+              ? new Marker(FORMAT)
+              : new EncryptedMarker(ENCRYPTED_FORMAT, unmarked.get());
+      try {
+        store.put(MARKER, ByteBuffer.wrap(Documents.encode(marker)));
+      } catch (BackupException refused) { // a full bucket must stay readable
+        LOG.warn("event=marker_not_restored reason=\"{}\"", refused.getMessage());
+      }
+    }
+    return unmarked.isPresent();
+  }
+
   private static BackupException keyNeeded() {
     return BackupException.permanent(
         "the repository is encrypted: set the target with --encrypted, or with the --key-secret"
@@ -106,7 +146,7 @@ public final class Repository {
 
   public static Repository openOrCreate(ObjectStore store) {
     if (keyId(store).isEmpty()) {
-      if (!new RepositoryKeys(store).copies().isEmpty()) {
+      if (!new RepositoryKeys(store).copies().isEmpty() || hasBackups(store)) {
         throw keyNeeded();
       }
       store.put(MARKER, ByteBuffer.wrap(Documents.encode(new Marker(FORMAT))));
@@ -136,9 +176,38 @@ public final class Repository {
         ByteBuffer.wrap(Documents.encode(new EncryptedMarker(ENCRYPTED_FORMAT, keys.elect()))));
   }
 
-  /** Empty if there is no repository; the empty text if it is not encrypted. */
+  /**
+   * The empty text if the repository is not encrypted. Empty if there is none, or if it has lost
+   * both its marker and its keys.
+   */
   public static Optional<String> keyId(ObjectStore store) {
-    return store.get(MARKER, in -> in.readNBytes(MARKER_BYTES_MAX)).map(Repository::keyIdIn);
+    Optional<String> marked = marked(store);
+    if (marked.isPresent()) {
+      return marked;
+    }
+    Optional<ManifestSample> sample = ManifestSample.in(store);
+    if (sample.isEmpty()) {
+      return Optional.empty();
+    }
+    return sample.get().isPlain() ? Optional.of("") : new RepositoryKeys(store).electedId();
+  }
+
+  public static boolean hasBackups(ObjectStore store) {
+    return ManifestSample.in(store).isPresent();
+  }
+
+  /** A corrupt marker counts as missing where a manifest can take its place. */
+  private static Optional<String> marked(ObjectStore store) {
+    Optional<byte[]> marker = store.get(MARKER, in -> in.readNBytes(MARKER_BYTES_MAX));
+    marker.ifPresent(it -> Documents.requireNoWebPage(MARKER, ByteBuffer.wrap(it)));
+    try {
+      return marker.map(Repository::keyIdIn);
+    } catch (BackupException failed) {
+      if (failed.kind() != BackupException.Kind.DAMAGED || ManifestSample.in(store).isEmpty()) {
+        throw failed;
+      }
+      return Optional.empty();
+    }
   }
 
   private static String keyIdIn(byte[] marker) {

@@ -84,6 +84,15 @@ final class SectionCheck {
     return index;
   }
 
+  /** Downloads the packs that {@link #check} has not, and fails as DAMAGED if one is corrupt. */
+  void reread(SectionIndex index) {
+    for (SectionIndex.Entry pack : index.packs()) {
+      if (!intact.containsKey(pack.object())) {
+        meter.throttle(objects.download(folder, pack.object(), buffer));
+      }
+    }
+  }
+
   /** Notes the results, given all of the section's indexes in use. */
   void record(CheckRecord into, Set<String> indexes, boolean allIntact) {
     beyondDoubt.forEach(name -> into.add(CheckRecord.Fact.INHERITABLE, fingerprint, Set.of(name)));

@@ -26,7 +26,7 @@ record VolumeObjects(
     Optional<ObjectCipher> cipher,
     DocumentCache cache) {
   static final String MANIFESTS = "manifests/";
-  private static final int DOCUMENT_BYTES_MAX = 16 << 20;
+  static final int DOCUMENT_BYTES_MAX = 16 << 20;
 
   /** Keeps the tree below a root while a backup builds on it. Each attempt has its own. */
   record Pin(String root, String attempt) {}
@@ -72,7 +72,11 @@ record VolumeObjects(
   }
 
   boolean isDeleted(String backup) {
-    return store.get(tombstones() + backup, InputStream::read).isPresent();
+    Optional<byte[]> tombstone =
+        store.get(tombstones() + backup, in -> in.readNBytes(Documents.PAGE_START_BYTES));
+    tombstone.ifPresent(
+        it -> Documents.requireNoWebPage(tombstones() + backup, ByteBuffer.wrap(it)));
+    return tombstone.isPresent();
   }
 
   /** Also for a backup that was deleted so long ago that its tombstone may be in a bundle. */
@@ -216,6 +220,7 @@ record VolumeObjects(
 
   private void unseal(String folder, String name, ByteBuffer content) {
     if (!ObjectNames.of(ObjectNames.writer(name), content).equals(name)) {
+      Documents.requireNoWebPage(folder + name, content);
       suspects.add(folder + name);
       throw BackupException.damaged("object %s is corrupt: checksum mismatch", folder + name);
     }

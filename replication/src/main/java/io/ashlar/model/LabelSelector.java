@@ -1,5 +1,6 @@
 package io.ashlar.model;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +19,9 @@ public final class LabelSelector {
   private static final Pattern EXISTS = Pattern.compile("(!?) *(" + KEY + ")");
   private static final Pattern EQUALS = Pattern.compile("(" + KEY + ") *(==|=|!=)([^,]*)");
   private static final Pattern IN = Pattern.compile("(" + KEY + ") +(in|notin) *\\((.+)\\)");
-  private static final Pattern COMMA_OUTSIDE_SET = Pattern.compile(",(?![^(]*\\))");
+
+  /** Far more than the selectors of real applications need. */
+  public static final int CHARACTERS_MAX = 8192;
 
   private final List<Requirement> requirements;
 
@@ -33,17 +36,37 @@ public final class LabelSelector {
     this.requirements = requirements;
   }
 
-  /** Empty if the text is malformed. */
+  /** Empty if the text is malformed or too long. */
   public static Optional<LabelSelector> parse(String text) {
     if (text.isBlank()) {
       return Optional.of(ANY);
     }
-    String[] terms = COMMA_OUTSIDE_SET.split(text, -1);
+    if (text.length() > CHARACTERS_MAX) {
+      return Optional.empty();
+    }
+    List<String> terms = terms(text);
     List<Requirement> parsed =
-        Stream.of(terms).flatMap(term -> requirement(term.strip()).stream()).toList();
-    return parsed.size() == terms.length
+        terms.stream().flatMap(term -> requirement(term.strip()).stream()).toList();
+    return parsed.size() == terms.size()
         ? Optional.of(new LabelSelector(parsed))
         : Optional.empty();
+  }
+
+  /** Splits at the commas outside sets. */
+  private static List<String> terms(String text) {
+    List<String> terms = new ArrayList<>();
+    boolean inSet = false;
+    int start = 0;
+    for (int at = 0; at < text.length(); at++) {
+      char next = text.charAt(at);
+      inSet = next == '(' || (inSet && next != ')');
+      if (next == ',' && !inSet) {
+        terms.add(text.substring(start, at));
+        start = at + 1;
+      }
+    }
+    terms.add(text.substring(start));
+    return terms;
   }
 
   private static Optional<Requirement> requirement(String term) {

@@ -70,7 +70,8 @@ final class ManifestLineageTest {
               "",
               "",
               List.of(),
-              Optional.of(metadata));
+              Optional.of(metadata),
+              Optional.empty());
       var manifest =
           new Manifest(
               PLAIN.id(), "name", "", "group", 1, volume, PLAIN.snapshot(), PLAIN.content());

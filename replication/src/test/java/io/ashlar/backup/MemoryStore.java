@@ -33,6 +33,9 @@ final class MemoryStore implements ObjectStore {
   Instant now = Instant.EPOCH;
   boolean refusesDeletes;
 
+  /** With more than this stored, every upload is refused. */
+  long capBytes = Long.MAX_VALUE;
+
   /** For this long after its upload, an object can be neither overwritten nor deleted. */
   Duration retention = Duration.ZERO;
 
@@ -61,6 +64,10 @@ final class MemoryStore implements ObjectStore {
     }
   }
 
+  long storedBytes() {
+    return objects.values().stream().mapToLong(it -> it.length).sum();
+  }
+
   List<String> keys(String prefix) {
     return objects.keySet().stream().filter(key -> key.startsWith(prefix)).toList();
   }
@@ -69,6 +76,9 @@ final class MemoryStore implements ObjectStore {
   public void put(String key, ByteBuffer content) {
     request();
     requireUnlocked(key);
+    if (capBytes < Long.MAX_VALUE && storedBytes() > capBytes) {
+      throw BackupException.permanent("cannot write %s: the bucket is over its cap", key);
+    }
     byte[] bytes = new byte[content.remaining()];
     content.duplicate().get(bytes);
     modified.put(key, now);

@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.repository.TargetCredentials;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.tenancy.Ownership;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
@@ -74,5 +75,14 @@ public record BackupContext(
 
   BackupWiring wiring() {
     return new BackupWiring(this);
+  }
+
+  /** For one request. */
+  public Ownership ownership() {
+    return new Ownership(
+        cluster(),
+        services().claimObjects(),
+        services().ports().backups().clusterId(),
+        catalog().handOvers);
   }
 }

@@ -9,7 +9,9 @@ import io.ashlar.controller.internal.repository.SasExpiries;
 import io.ashlar.controller.internal.repository.TargetChanges;
 import io.ashlar.controller.internal.standby.Standby;
 import io.ashlar.controller.internal.standby.Successor;
+import io.ashlar.controller.internal.tenancy.HandOvers;
 import io.ashlar.controller.keys.internal.KeyDependents;
+import io.ashlar.controller.keys.internal.RepositoryKeyCopies;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -48,6 +50,8 @@ public final class Catalog implements AutoCloseable {
   @Internal public final Records<TargetRecord> targets;
   @Internal public final Records<ScheduleRecord> schedules;
   @Internal public final Records<MirrorRecord> mirrors;
+  public final RepositoryKeyCopies repositoryKeys;
+  final HandOvers handOvers;
 
   /** Requests that wait for a listing, so that their retries do not start another one. */
   final Set<String> listingRequestedFor =
@@ -67,6 +71,8 @@ public final class Catalog implements AutoCloseable {
     targets = new Records<>(store, Collection.TARGETS, TargetRecord.class, levelReached);
     schedules = new Records<>(store, Collection.SCHEDULES, ScheduleRecord.class, levelReached);
     mirrors = new Records<>(store, Collection.MIRRORS, MirrorRecord.class, levelReached);
+    repositoryKeys = new RepositoryKeyCopies(store, levelReached);
+    handOvers = new HandOvers(store, levelReached);
   }
 
   /** Called periodically, so that missing definitions do not keep a controller from starting. */
@@ -89,6 +95,20 @@ public final class Catalog implements AutoCloseable {
             targets.cached().values().stream().flatMap(it -> it.key().stream()),
             backups.cached().values().stream().flatMap(it -> it.manifest().volume().key().stream()))
         : Stream.empty();
+  }
+
+  /** From the cache. */
+  public Stream<WrappedKey> targetKeys() {
+    return isLoaded()
+        ? targets.cached().values().stream().flatMap(it -> it.key().stream())
+        : Stream.empty();
+  }
+
+  /** The wrapped keys without which the backup cannot be read, from the caches. */
+  public Stream<WrappedKey> keysOf(BackupRecord backup) {
+    return Stream.concat(
+        backup.manifest().volume().key().stream(),
+        targets.cached().get(backup.target()).flatMap(it -> it.value().key()).stream());
   }
 
   /** Names a target or backup that needs the cluster key. A consistent read. */

@@ -47,7 +47,10 @@ public record Restores(BackupContext context) {
   /** With the backup's parameters as defaults. Repeating it retries a failed restore at once. */
   public VolumeRecord create(
       VolumeRequest request, BackupRecord backup, boolean standby, String keySecret) {
-    return context.wiring().restoreVolumes().create(request, backup, standby, keySecret);
+    return context
+        .wiring()
+        .restoreVolumes()
+        .createWithSettings(request, backup, standby, keySecret);
   }
 
   public VolumeRecord create(

@@ -10,6 +10,7 @@ import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.Internal;
 import java.time.Instant;
 import java.util.Comparator;
@@ -121,8 +122,51 @@ public record Targets(BackupContext context) {
 
   /** Forgets the target; its backups stay in the repository. */
   public void delete(String name) {
-    if (!records().delete(get(name))) {
+    Versioned<TargetRecord> stored = get(name);
+    requireUnused(name);
+    keepKey(name, stored.value());
+    if (!records().delete(stored)) {
       throw changed(name);
+    }
+  }
+
+  private void requireUnused(String name) {
+    List<String> schedules =
+        context.catalog().schedules.list().stream()
+            .filter(it -> it.value().spec().target().equals(name))
+            .map(Versioned::key)
+            .sorted()
+            .toList();
+    if (!schedules.isEmpty()) {
+      throw new RefusedException(
+              Kind.WRONG_STATE,
+              "backup target '%s' is in use by %s %s, whose backups would stop",
+              name,
+              schedules.size() == 1 ? "schedule" : "schedules",
+              String.join(", ", schedules))
+          .withRemedy(
+              "Give them another target, or delete them first. To point this target elsewhere, set"
+                  + " it again.");
+    }
+  }
+
+  /** Its record may have the last copy, unless the last listing has seen one in the repository. */
+  private void keepKey(String name, TargetRecord target) {
+    if (target.key().isEmpty()
+        || context.catalog().repositoryKeys.keep(target.initialized(), target.key().get())) {
+      return;
+    }
+    boolean stored = target.available() && target.message().isEmpty();
+    if (!stored
+        && context.catalog().backups.cached().values().stream()
+            .anyMatch(it -> it.isIn(name) && it.good())) {
+      throw new RefusedException(
+              Kind.WRONG_STATE,
+              "the record of backup target '%s' may hold the last copy of its backups' key, and"
+                  + " keeping it elsewhere needs feature level %d",
+              name,
+              Feature.REPOSITORY_KEY_COPIES.level())
+          .withRemedy("Make the target available, or finish the upgrade.");
     }
   }
 

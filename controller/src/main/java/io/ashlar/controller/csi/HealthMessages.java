@@ -2,6 +2,7 @@ package io.ashlar.controller.csi;
 
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeFault;
+import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.csi.v1.VolumeCondition;
 import io.ashlar.csi.v1.VolumeHealth;
 import io.ashlar.csi.v1.VolumeHealthErrorType;
@@ -14,7 +15,7 @@ final class HealthMessages {
   /** CSI 1.12, which the external health monitor reads. */
   static VolumeCondition condition(HealthReport report) {
     return VolumeCondition.newBuilder()
-        .setAbnormal(report.abnormal())
+        .setAbnormal(report.isUnhealthy())
         .setMessage(report.message())
         .build();
   }
@@ -22,7 +23,7 @@ final class HealthMessages {
   /** CSI 1.13. */
   static VolumeHealth health(VolumeId volume, HealthReport report) {
     VolumeHealth.Builder health = VolumeHealth.newBuilder().setVolumeId(volume.value());
-    if (report.impaired()) {
+    if (report.impaired() || report.state() == VolumeSummary.State.INCOMPLETE) {
       health
           .addHealthStatusesBuilder()
           .setStatus(

@@ -37,9 +37,7 @@ final class HealthTransitions {
       notices.add(
           Events.normal("VolumeResyncing", "Resyncing to %s", HealthReport.names(now.receiving())));
     }
-    if (now.state() == State.HEALTHY
-        && isSound(now)
-        && before.filter(old -> !isSound(old)).isPresent()) {
+    if (now.isInSync() && isSound(now) && before.filter(old -> !isSound(old)).isPresent()) {
       notices.add(Events.normal("VolumeRecovered", "%s", count));
     }
     for (VolumeFault fault : now.faults()) {

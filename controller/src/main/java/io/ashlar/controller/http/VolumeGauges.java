@@ -42,8 +42,8 @@ final class VolumeGauges {
     perVolume("ashlar.volume.size.bytes", "Provisioned size", it -> it.record().spec().sizeBytes());
     perVolume(
         "ashlar.volume.healthy",
-        "1 unless the volume is degraded, blocked or has a fault",
-        it -> it.health().abnormal() ? 0 : 1);
+        "1 unless the volume is degraded, blocked or incomplete, or has a fault",
+        it -> it.health().isUnhealthy() ? 0 : 1);
     perVolume(
         "ashlar.volume.replicas.identical.timestamp.seconds",
         "When a comparison last found the in-sync replicas identical; 0 until one has",

@@ -24,7 +24,8 @@ import java.util.function.Supplier;
 public final class ClusterKey {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final String REMEDY =
-      "Restore it from your backup: see 'Restore the cluster key' in docs/guides/encryption.md";
+      "Restore it with 'ashlar cluster recovery-kit --restore FILE': see 'Restore the cluster key'"
+          + " in docs/guides/encryption.md";
 
   private final ClusterKeyStore store;
   private final Records<VolumeRecord> volumes;

@@ -1,6 +1,7 @@
 package io.ashlar.controller.kubernetes;
 
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.ports.NamespaceIdentity;
 import io.ashlar.controller.internal.ports.StalePods;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
@@ -185,6 +186,21 @@ final class KubernetesClaimObjects implements ClaimObjects {
           claim.qualifiedName());
     }
     return existing != null;
+  }
+
+  @Override
+  public Optional<NamespaceIdentity> namespace(String name) {
+    try {
+      return Optional.ofNullable(client.namespaces().withName(name).get())
+          .map(Namespace::getMetadata)
+          .map(
+              it ->
+                  new NamespaceIdentity(
+                      it.getUid(), Instant.parse(it.getCreationTimestamp()).toEpochMilli()));
+    } catch (KubernetesClientException failed) {
+      throw new RefusedException(
+          Kind.UNREACHABLE, "cannot read namespace %s: %s", name, failed.getMessage());
+    }
   }
 
   /** A namespace that Ashlar created would lack the labels, quotas and policies of the old one. */

@@ -8,18 +8,22 @@ import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.model.VolumeId;
+import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * {@link Claims} from PersistentVolumeClaims. Any claim can name a volume, so a claim counts only
@@ -37,8 +41,18 @@ final class KubernetesClaims implements Claims, AutoCloseable {
   private final Cache<String, Metadata> deleted =
       CacheBuilder.newBuilder().maximumSize(10_000).expireAfterWrite(Duration.ofHours(1)).build();
 
+  private static final int NAMESPACE_READS_MAX = 50;
+
+  /** By the UID of a claim, that of its namespace, which never changes. */
+  private final Map<String, String> namespaceUids = new ConcurrentHashMap<>();
+
   private record Entry(
-      String persistentVolume, String uid, ClaimState state, Metadata metadata, boolean deleted) {}
+      String persistentVolume,
+      String uid,
+      Instant created,
+      ClaimState state,
+      Metadata metadata,
+      boolean deleted) {}
 
   /** The labels and annotations that users and their tools have set. */
   record Metadata(Map<String, String> labels, Map<String, String> annotations) {
@@ -74,6 +88,7 @@ final class KubernetesClaims implements Claims, AutoCloseable {
                 new Entry(
                     volume,
                     meta.getUid(),
+                    Instant.parse(meta.getCreationTimestamp()),
                     ClaimStates.of(claim),
                     Metadata.of(meta),
                     claim.isMarkedForDeletion()));
@@ -116,6 +131,36 @@ final class KubernetesClaims implements Claims, AutoCloseable {
   @Override
   public boolean isProvisioning(String claim) {
     return claims.get(claim).filter(it -> it.persistentVolume().equals(UNBOUND)).isPresent();
+  }
+
+  @Override
+  public Map<VolumeId, ClaimState> boundWithNamespaceUid() {
+    List<Entry> all = claims.all().toList();
+    namespaceUids.keySet().retainAll(all.stream().map(Entry::uid).collect(Collectors.toSet()));
+    Map<String, Optional<Namespace>> read = new HashMap<>();
+    Map<VolumeId, ClaimState> bound = new HashMap<>();
+    for (Entry claim : all) {
+      Optional<VolumeId> volume = volume(claim);
+      String name = claim.state().namespace();
+      if (volume.isPresent()
+          && !namespaceUids.containsKey(claim.uid())
+          && (read.containsKey(name) || read.size() < NAMESPACE_READS_MAX)) {
+        // The cache may still have a claim of the namespace's predecessor.
+        Optional<Namespace> namespace =
+            read.computeIfAbsent(
+                name, it -> Optional.ofNullable(client.namespaces().withName(it).get()));
+        if (namespace.isPresent()
+            && !Instant.parse(namespace.get().getMetadata().getCreationTimestamp())
+                .isAfter(claim.created())) {
+          namespaceUids.put(claim.uid(), namespace.get().getMetadata().getUid());
+        }
+      }
+      if (volume.isPresent() && namespaceUids.containsKey(claim.uid())) {
+        bound.put(
+            volume.get(), claim.state().inNamespace(Optional.of(namespaceUids.get(claim.uid()))));
+      }
+    }
+    return bound;
   }
 
   @Override

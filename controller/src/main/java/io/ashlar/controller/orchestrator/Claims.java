@@ -30,6 +30,11 @@ public interface Claims {
     return false;
   }
 
+  /** Those whose namespace's UID is known, with it. Blocks while it reads some more. */
+  default Map<VolumeId, ClaimState> boundWithNamespaceUid() {
+    return Map.of();
+  }
+
   /** A consistent read. Empty if the claim is no longer bound to the volume. */
   Optional<ClaimState> reread(VolumeId volume, ClaimState claim);
 

@@ -15,16 +15,25 @@ import java.util.function.IntPredicate;
  * them.
  *
  * @param metadata empty until the feature level allows it
+ * @param namespaceUid only in a record, and from a few seconds after its binding
  */
 public record ClaimState(
     @StoredAs("namespace") String namespace,
     @StoredAs("name") String name,
     @StoredAs("labels") Map<String, String> labels,
-    @StoredAs(value = "metadata", since = 4) Optional<ClaimMetadata> metadata) {
+    @StoredAs(value = "metadata", since = 4) Optional<ClaimMetadata> metadata,
+    @StoredAs(value = "namespaceUid", since = 9) Optional<String> namespaceUid) {
   public ClaimState {
+    namespaceUid = Objects.requireNonNullElse(namespaceUid, Optional.empty());
     labels = new TreeMap<>(labels);
     labels.keySet().removeIf(key -> !VolumeParameter.hasPrefix(key));
     metadata = Objects.requireNonNullElse(metadata, Optional.empty());
+  }
+
+  /** As the orchestrator shows it. */
+  public ClaimState(
+      String namespace, String name, Map<String, String> labels, Optional<ClaimMetadata> metadata) {
+    this(namespace, name, labels, metadata, Optional.empty());
   }
 
   public ClaimState(String namespace, String name, Map<String, String> labels) {
@@ -32,7 +41,11 @@ public record ClaimState(
   }
 
   public ClaimState withMetadata(Optional<ClaimMetadata> next) {
-    return new ClaimState(namespace, name, labels, next);
+    return new ClaimState(namespace, name, labels, next, namespaceUid);
+  }
+
+  public ClaimState inNamespace(Optional<String> uid) {
+    return new ClaimState(namespace, name, labels, metadata, uid);
   }
 
   /** Without what the cluster's feature level does not allow in a record. */

@@ -1,6 +1,7 @@
 package io.ashlar.controller.state;
 
 import io.ashlar.controller.state.VolumeSummary.State;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
@@ -62,6 +63,8 @@ public record HealthReport(
       state = State.BLOCKED;
     } else if (state.writable() && (available < recorded.copies() || stranded.isPresent())) {
       state = State.DEGRADED;
+    } else if (state == State.HEALTHY && RestoreChanges.lacksData(record)) {
+      state = State.INCOMPLETE;
     }
     return new HealthReport(
         state,
@@ -79,7 +82,7 @@ public record HealthReport(
   }
 
   private Optional<VolumeFault.Kind> overridingFault() {
-    if (has(VolumeFault.Kind.DATA_LOST) && (state == State.HEALTHY || impaired())) {
+    if (has(VolumeFault.Kind.DATA_LOST) && (isInSync() || impaired())) {
       return Optional.of(VolumeFault.Kind.DATA_LOST);
     }
     if (has(VolumeFault.Kind.QUARANTINED) && impaired() && available == 0) {
@@ -92,8 +95,18 @@ public record HealthReport(
             VolumeFault.Kind.STALLED,
             VolumeFault.Kind.CORRUPT_BLOCKS,
             VolumeFault.Kind.UNVERIFIED)
-        .filter(kind -> state == State.HEALTHY && has(kind))
+        .filter(kind -> isInSync() && has(kind))
         .findFirst();
+  }
+
+  /** Whether all replicas are, whatever they hold. */
+  public boolean isInSync() {
+    return state == State.HEALTHY || state == State.INCOMPLETE;
+  }
+
+  /** What monitoring shows. Automation does not care whether a restore has finished. */
+  public boolean isUnhealthy() {
+    return abnormal() || state == State.INCOMPLETE;
   }
 
   /** Degraded or blocked. */

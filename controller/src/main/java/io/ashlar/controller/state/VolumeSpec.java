@@ -231,6 +231,13 @@ public record VolumeSpec(
   public VolumeSpec withClaim(ClaimState next, Map<String, String> applied) {
     SortedMap<String, String> all = new TreeMap<>(labels);
     all.putAll(applied);
+    Optional<String> uid =
+        next.namespaceUid()
+            .or(
+                () ->
+                    claim
+                        .filter(it -> it.namespace().equals(next.namespace()))
+                        .flatMap(ClaimState::namespaceUid));
     return new VolumeSpec(
         name,
         sizeBytes,
@@ -242,7 +249,7 @@ public record VolumeSpec(
         uses,
         settings,
         allowedTopologies,
-        Optional.of(next),
+        Optional.of(next.inNamespace(uid)),
         requestedBytes,
         restore);
   }

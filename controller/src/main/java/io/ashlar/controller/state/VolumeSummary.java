@@ -21,6 +21,8 @@ public record VolumeSummary(State state, int inSync, int copies, Optional<NodeId
     FENCING("Fencing", "a node that may still write is being cut off"),
     BLOCKED("Blocked", "fewer replicas are in sync than its failure mode needs for writing"),
     DEGRADED("Degraded", "not all replicas are in sync"),
+    INCOMPLETE(
+        "Incomplete", "its replicas are in sync, but its restore or import has not finished"),
     HEALTHY("Healthy", "all replicas are in sync");
 
     private final String text;

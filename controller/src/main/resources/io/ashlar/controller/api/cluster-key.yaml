@@ -5,7 +5,7 @@ paths:
       summary: Where the default wrapping key is kept. The API never returns the key.
       responses:
         "200":
-          description: Its location. Both fields are absent if there is no such key.
+          description: Its location. All fields are absent if there is no such key.
           content: {application/json: {schema: {$ref: "#/components/schemas/KeyLocation"}}}
         default: {$ref: "#/components/responses/Problem"}
   /cluster-key/copies:
@@ -28,6 +28,7 @@ components:
       properties:
         secret: {type: string, description: The Secret in Ashlar's namespace.}
         file: {type: string, description: The key file of the controller that responded.}
+        saved: {type: boolean, description: Whether a copy of each key in the Secret has been proven.}
     KeyCopy:
       type: object
       additionalProperties: false

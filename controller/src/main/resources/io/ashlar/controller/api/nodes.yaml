@@ -75,7 +75,7 @@ paths:
       operationId: makeNodeToken
       summary: What the daemon of this node, new or not, proves by who it is, where daemons talk TLS without Kubernetes.
       parameters:
-        - {name: ttl, in: query, description: "How long the token is valid, as in 24h. Default: never, which is until it is revoked.", schema: {type: string}}
+        - {name: ttl, in: query, description: "How long the token is valid, as in 7d, or never for until it is revoked. Default: 24h.", schema: {type: string}}
       responses:
         "200":
           description: The token.

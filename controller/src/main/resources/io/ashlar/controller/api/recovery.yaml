@@ -87,6 +87,35 @@ paths:
                 properties:
                   time: {type: string, format: date-time}
         default: {$ref: "#/components/responses/Problem"}
+  /recovery/hand-over:
+    post:
+      operationId: handOverNamespace
+      summary: Gives a namespace's tenants the backups, snapshots and trash that earlier namespaces of its name have left, in any cluster.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              title: NewHandOver
+              type: object
+              additionalProperties: false
+              required: [namespace]
+              properties:
+                namespace: {type: string}
+      responses:
+        "200":
+          description: The hand-over. It ends when the namespace is deleted.
+          content:
+            application/json:
+              schema:
+                title: HandOver
+                type: object
+                additionalProperties: false
+                required: [namespace, until]
+                properties:
+                  namespace: {type: string}
+                  until: {type: string, format: date-time, description: Later data of other clusters is not included.}
+        default: {$ref: "#/components/responses/Problem"}
   /recovery/manifests:
     get:
       operationId: getRecoveryManifests

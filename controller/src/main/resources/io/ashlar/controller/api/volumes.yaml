@@ -10,6 +10,7 @@ paths:
         - {name: namespace, in: query, description: Only those with a claim in this namespace., schema: {type: string}}
         - {name: selector, in: query, description: Only those whose claim has these labels., schema: {type: string}}
         - {name: node, in: query, description: Only those with a copy on this node or attached there., schema: {type: string}}
+        - {name: finding, in: query, description: Only those that a finding with this code is about., schema: {type: string}}
       responses:
         "200":
           description: A page.
@@ -88,7 +89,7 @@ components:
       content: {application/json: {schema: {$ref: "#/components/schemas/Volume"}}}
   schemas:
     VolumeState:
-      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, ReplicasDiffer, CorruptBlocks, Unverified, Stalled, Quarantined, Healthy]
+      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, ReplicasDiffer, CorruptBlocks, Unverified, Stalled, Quarantined, Incomplete, Healthy]
     FileSystemUse:
       type: object
       additionalProperties: false
@@ -174,6 +175,7 @@ components:
         copiesToWrite: {type: integer, description: "In-sync copies that writes need."}
         faults: {type: array, items: {$ref: "#/components/schemas/Fault"}}
         comparison: {$ref: "#/components/schemas/ReplicaComparison"}
+        inTrash: {type: boolean, description: "Only of a deleted volume. If false, only its snapshots or clones remain."}
         claim: {$ref: "#/components/schemas/Claim"}
         attachedNodes:
           type: array

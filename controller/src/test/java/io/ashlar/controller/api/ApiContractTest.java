@@ -465,7 +465,7 @@ final class ApiContractTest {
 
     Answer inUse = api.ask("DELETE", "/volumes/pressed", null);
     assertThat(inUse.status()).isEqualTo(409);
-    assertThat(inUse.text("detail")).contains("published on node " + node);
+    assertThat(inUse.text("detail")).contains("in use on node " + node);
   }
 
   private static GetVolumeRequest request(String volumeId) {

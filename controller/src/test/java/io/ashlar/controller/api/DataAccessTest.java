@@ -77,6 +77,62 @@ final class DataAccessTest {
             + "spec: {hard: {requests.storage: 48Mi}}");
   }
 
+  @Test
+  @Order(99)
+  void aNamespacesSuccessorGetsItsDataOnlyFromAnAdministrator() throws Exception {
+    String namespace = "apiVersion: v1\nkind: Namespace\nmetadata: {name: reused}";
+    cluster.chart.create("default", namespace);
+    String old = cluster.provision("reused", "data", "Filesystem", 64);
+    await(
+        () ->
+            cluster
+                .chart
+                .admin
+                .raw("/apis/ashlar.io/v1alpha1/ashlarvolumes")
+                .contains(
+                    cluster
+                        .chart
+                        .admin
+                        .namespaces()
+                        .withName("reused")
+                        .get()
+                        .getMetadata()
+                        .getUid()));
+    String backup = cluster.backUp("reused-data", old);
+    cluster.api.admin("POST /snapshots {'name':'reused-data','volume':'%s'}".formatted(old));
+    cluster.delete("reused", "data", old);
+    // No namespace controller runs.
+    var former = cluster.chart.admin.namespaces().withName("reused");
+    former.delete();
+    cluster.chart.admin.raw(
+        "/api/v1/namespaces/reused/finalize",
+        "PUT",
+        former.get().edit().withNewSpec().endSpec().build());
+    await(() -> former.get() == null);
+
+    cluster.chart.create("default", namespace);
+    grant("heir", "reused", "'*'", "'*'");
+    cluster.chart.create("default", "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: heir}");
+    cluster.provision("reused", "data", "Filesystem", 64);
+    List<String> reads =
+        List.of("GET /backups", "GET /trash", "GET /snapshots", "GET /volumes/reused:data/history");
+    for (String request : reads) {
+      assertThat(send("heir", request))
+          .as(request)
+          .startsWith("200")
+          .doesNotContain(backup, "reused-data");
+    }
+    assertThat(send("heir", "GET /backups/" + backup)).startsWith("404");
+    assertThat(send("heir", "GET /trash/" + old)).startsWith("404");
+    String copy = "POST /volumes/reused:data/rewind-copy {'to':'reused-data','name':'copy'}";
+    assertThat(send("heir", copy)).startsWith("4");
+
+    cluster.api.admin("POST /recovery/hand-over {'namespace':'reused'}");
+    for (String request : reads) {
+      assertThat(send("heir", request)).as(request).contains(old);
+    }
+  }
+
   private static void grant(String user, String namespace, String resources, String verbs) {
     cluster.chart.create(
         namespace,

@@ -85,6 +85,10 @@ final class TargetKeysTest {
   void theReminderLastsUntilACopyIsProvenAndReturnsAfterARotation() throws Exception {
     assertThat(missingFrom(OTHER_KEY)).hasSize(1);
     assertThat(reminders()).containsExactly("info");
+    cluster.backUp("first", cluster.provision("default", "data", "Block", 64));
+    assertThat(reminders()).containsExactly("warning");
+    assertThat(cluster.api.admin("GET /status").text("summary")).doesNotContain("Data is safe");
+    assertThat(cluster.api.admin("GET /checklist").body()).contains("need an unsaved key");
     assertThat(missingFrom(key)).isEmpty();
     assertThat(reminders()).isEmpty();
 
@@ -92,7 +96,7 @@ final class TargetKeysTest {
     secret.putIfAbsent(OTHER_KEY + "\n" + key);
     assertThat(sync()).startsWith("available");
     assertThat(missingFrom(key)).hasSize(1);
-    assertThat(reminders()).containsExactly("info");
+    assertThat(reminders()).containsExactly("warning");
   }
 
   @Test
@@ -119,6 +123,10 @@ final class TargetKeysTest {
   void theClusterKeyIsNotRegeneratedUnderATarget() throws Exception {
     deleteKey();
     assertThat(sync()).contains("is not regenerated, because backup target offsite needs it");
+    await(
+        () ->
+            cluster.api.admin("GET /status").text("summary").equals("The cluster key is missing."));
+    assertThat(cluster.api.admin("GET /status").body()).contains("recovery-kit --restore");
     assertThat(secret.read()).isEmpty();
 
     secret.putIfAbsent(key);
@@ -137,7 +145,9 @@ final class TargetKeysTest {
             .putParameters("ashlar.io/encryption", "true");
     String volume = cluster.create(request).getVolumeId();
     String backup = cluster.backUp("last", volume);
+    assertThat(reminders()).isEmpty();
     cluster.api.admin("DELETE /volumes/" + volume);
+    cluster.api.admin("DELETE /trash/" + volume + "?snapshots=true");
     await(
         () -> !cluster.chart.admin.raw("/apis/ashlar.io/v1alpha1/ashlarvolumes").contains(volume));
     deleteKey();

@@ -267,7 +267,12 @@ final class BackupRemediesTest {
             List::of,
             List::of);
     return new ChecklistService(
-            cluster, status, lookup, site.services().ports().trash(), Optional.of(site.backups()))
+            cluster,
+            status,
+            lookup,
+            site.services().ports().trash(),
+            Optional.of(site.backups()),
+            Optional.empty())
         .check();
   }
 

@@ -50,6 +50,14 @@ final class StoredSchemaTest {
     describe("features", FeatureRecord.class, lines);
     describe(
         "key-copies", Class.forName("io.ashlar.controller.keys.internal.KeyCopies$Saved"), lines);
+    describe(
+        "repository-keys",
+        Class.forName("io.ashlar.controller.keys.internal.RepositoryKeyCopies$Saved"),
+        lines);
+    describe(
+        "hand-overs",
+        Class.forName("io.ashlar.controller.internal.tenancy.HandOvers$Saved"),
+        lines);
     String declared = "io.ashlar.controller.internal.declared.";
     describe("operation", Class.forName(declared + "Receipt"), lines);
     describe("operation-horizon", Class.forName(declared + "Receipts$Horizon"), lines);

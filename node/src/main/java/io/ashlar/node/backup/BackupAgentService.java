@@ -110,6 +110,7 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
               request.getCreate() && request.getTarget().getRepositoryKey().isEmpty()
                   ? Repository.openOrCreate(store)
                   : TargetStores.repository(store, request.getTarget());
+          boolean markerLost = !request.getTarget().getReadOnly() && repository.restoreMarker();
           boolean notesStored = addNotes(store, request.getAddNotesList());
           Map<String, List<String>> notes = HistoryNotes.list(store);
           Set<String> open = ReadLease.holders(store, Instant.now());
@@ -121,6 +122,7 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
                           .setBackupId(backup)
                           .setOpen(open.contains(backup))
                           .setNotesRefused(!notesStored)
+                          .setMarkerLost(markerLost)
                           .addAllNotes(Objects.requireNonNullElse(notes.remove(volume), List.of()))
                           .build()));
         });

@@ -113,6 +113,11 @@ final class ObservedTarget implements ObjectStore {
   }
 
   @Override
+  public boolean verifiesContent() {
+    return store.verifiesContent();
+  }
+
+  @Override
   public void close() {
     store.close();
   }

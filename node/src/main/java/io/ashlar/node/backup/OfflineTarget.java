@@ -3,6 +3,7 @@ package io.ashlar.node.backup;
 import static io.ashlar.model.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.backup.BackupException;
 import io.ashlar.backup.ObjectStore;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.internal.RepositoryKeys;
@@ -64,6 +65,11 @@ final class OfflineTarget {
   }
 
   Repository repository(ObjectStore store) {
+    if (Repository.keyId(store).isEmpty() && Repository.hasBackups(store)) {
+      throw BackupException.permanent(
+          "the backups are encrypted, and the repository has lost its key: let the cluster that"
+              + " wrote them list the target, which stores the key again");
+    }
     return Repository.open(
         store,
         Repository.keyId(store)

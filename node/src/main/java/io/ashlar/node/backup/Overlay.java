@@ -6,20 +6,14 @@ import io.ashlar.backup.BackupException;
 import io.ashlar.backup.VolumeSink;
 import io.ashlar.backup.internal.BlockSource;
 import io.ashlar.backup.internal.ScratchFile;
-import io.ashlar.seal.DataKey;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.LongStream;
-import javax.crypto.Cipher;
-import javax.crypto.spec.IvParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * A writable view of a backup or snapshot, for the replay of its journal. Written blocks go to a
- * scratch file, under a key that is only in memory. Belongs to one thread.
+ * scratch file. Belongs to one thread.
  */
 final class Overlay implements AutoCloseable {
   /** 1 GiB, the size of ext4's largest default journal. */
@@ -27,9 +21,8 @@ final class Overlay implements AutoCloseable {
 
   private final BlockSource source;
   private final ScratchFile file;
-  private final SecretKeySpec key;
 
-  /** By block, its place in the file. Places are never reused, so each can be a counter's start. */
+  /** By block, its place in the file. Places are never reused. */
   private final Map<Long, Integer> written = new HashMap<>();
 
   private int places;
@@ -37,9 +30,6 @@ final class Overlay implements AutoCloseable {
   Overlay(BlockSource source, ScratchFile file) {
     this.source = source;
     this.file = file;
-    byte[] secret = new byte[DataKey.BYTES];
-    new SecureRandom().nextBytes(secret);
-    key = new SecretKeySpec(secret, "AES");
   }
 
   ByteBuffer read(long offset, int bytes) {
@@ -55,7 +45,7 @@ final class Overlay implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       Integer place = written.get(first + i);
       if (place != null) {
-        data.put(i * BLOCK_BYTES, crypt(place, file.read((long) place * BLOCK_BYTES, BLOCK_BYTES)));
+        file.read((long) place * BLOCK_BYTES, data.slice(i * BLOCK_BYTES, BLOCK_BYTES));
       }
     }
     return data;
@@ -75,23 +65,8 @@ final class Overlay implements AutoCloseable {
           bytes == BLOCK_BYTES ? ByteBuffer.allocate(BLOCK_BYTES) : blocks(block, 1);
       content.put(lead, data, data.position() + at, bytes);
       int place = places++;
-      file.write((long) place * BLOCK_BYTES, ByteBuffer.wrap(crypt(place, content)));
+      file.write((long) place * BLOCK_BYTES, content);
       written.put(block, place);
-    }
-  }
-
-  private byte[] crypt(int place, ByteBuffer block) {
-    try {
-      Cipher cipher = Cipher.getInstance("AES/CTR/NoPadding");
-      cipher.init(
-          Cipher.ENCRYPT_MODE,
-          key,
-          new IvParameterSpec(ByteBuffer.allocate(16).putInt(place).array()));
-      byte[] result = new byte[BLOCK_BYTES];
-      cipher.doFinal(block, ByteBuffer.wrap(result));
-      return result;
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("OpenJDK has AES-CTR", impossible);
     }
   }
 

@@ -82,6 +82,11 @@ final class RenewingStore implements ObjectStore {
   }
 
   @Override
+  public boolean verifiesContent() {
+    return call(ObjectStore::verifiesContent);
+  }
+
+  @Override
   public void close() {
     stores.values().forEach(ObjectStore::close);
   }

@@ -30,7 +30,7 @@ public record Decisions(ObjectStore store) {
         subject,
         proposal);
     String folder = "decisions/" + subject + "/";
-    Optional<String> earlier = values(folder, "decided").stream().findFirst();
+    Optional<String> earlier = decided(subject);
     if (earlier.isPresent()) {
       return earlier;
     }
@@ -43,6 +43,10 @@ public record Decisions(ObjectStore store) {
     }
     put(folder + "decided." + attempt);
     return Optional.of(proposal);
+  }
+
+  public Optional<String> decided(String subject) {
+    return values("decisions/" + subject + "/", "decided").stream().findFirst();
   }
 
   private void put(String key) {

@@ -96,6 +96,14 @@ public record RepositoryKeys(ObjectStore store) {
         .orElseThrow(() -> BackupException.retryable("another cluster is creating the repository"));
   }
 
+  /** The key in use, as far as the objects besides the marker show it. Writes nothing. */
+  public Optional<String> electedId() {
+    List<String> ids = copies().stream().map(Copy::id).distinct().toList();
+    return ids.size() == 1
+        ? Optional.of(ids.getFirst())
+        : new Decisions(store).decided("repository-key").filter(ids::contains);
+  }
+
   /** Tries the copies in order. An outage of the key service is no wrong key, and is rethrown. */
   public static Unlocked unlock(String id, List<WrappedKey> copies, Keyring keyring) {
     if (copies.isEmpty()) {

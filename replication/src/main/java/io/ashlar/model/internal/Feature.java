@@ -186,7 +186,13 @@ public enum Feature {
   LOOP_TIMES(6),
 
   /** Coordinators tell replicas which flushes were acknowledged, and replicas store that. */
-  FLUSH_NOTICES(7);
+  FLUSH_NOTICES(7),
+
+  /** Volumes and backups record the UID of their namespace, and the cluster its hand-overs. */
+  NAMESPACE_OWNERS(9),
+
+  /** The cluster keeps the keys of its repositories apart from the targets. */
+  REPOSITORY_KEY_COPIES(9);
 
   private final int level;
 

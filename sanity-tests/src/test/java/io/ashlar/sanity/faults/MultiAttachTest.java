@@ -64,7 +64,7 @@ final class MultiAttachTest {
   void nothingIsSuspended() throws Exception {
     assertThat(cluster.cli("volume", "get", "disk")).contains("node1, node2 (node1 coordinates)");
     assertThatThrownBy(() -> cluster.cli("volume", "delete", "disk", "--yes"))
-        .hasMessageContaining("unpublish it first");
+        .hasMessageContaining("detach it first");
     try (CrossLoad load = load("node1", "node2")) {
       load.requireProgress();
       volume.deleteSnapshot(volume.takeSnapshot("during"));

@@ -65,7 +65,7 @@ final class SharedVolumeTest {
     assertThat(serverProcess(volume)).isEqualTo(process);
     assertThat(cluster.cli(TOP, "volume", "get", "site"))
         .containsPattern("NFS clients: +node1,node2");
-    assertThatThrownBy(volume::delete).hasMessageContaining("published on nodes");
+    assertThatThrownBy(volume::delete).hasMessageContaining("in use on nodes");
 
     volume.detach("node1");
     assertThatThrownBy(() -> local.verify("a", 1)).hasMessageContaining("mount:");

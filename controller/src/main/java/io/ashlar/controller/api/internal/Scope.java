@@ -6,11 +6,14 @@ import io.ashlar.controller.access.Role;
 import io.ashlar.controller.access.internal.ClaimRights;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.restore.TrashService;
+import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.tenancy.DataAccess;
 import io.ashlar.controller.internal.tenancy.DataRoute;
+import io.ashlar.controller.internal.tenancy.Ownership;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.state.ClaimState;
@@ -33,7 +36,7 @@ import java.util.stream.Stream;
 /**
  * What one request may reach. A caller with the route's role reaches everything. Any other is a
  * tenant, who reaches only the namespaces where they have rights on claims; to them, the objects of
- * other namespaces do not exist.
+ * other namespaces do not exist, and neither do those of their namespace's predecessors.
  */
 public final class Scope {
   private final ApiServices api;
@@ -41,6 +44,8 @@ public final class Scope {
   private final Resource.Route route;
   private final VolumeLookup lookup;
   private final Supplier<NavigableSet<String>> namespaces = Suppliers.memoize(this::findNamespaces);
+
+  private final Supplier<Ownership> ownership = Suppliers.memoize(this::newOwnership);
 
   private Scope(ApiServices api, Caller caller, Resource.Route route) {
     this.api = api;
@@ -54,17 +59,40 @@ public final class Scope {
     Scope scope = new Scope(api, caller, route);
     if (scope.isTenant() && (!route.selfService() || scope.namespaces().isEmpty())) {
       throw new RefusedException(
-          RefusedException.Kind.FORBIDDEN,
-          "user %s does not have the %s role%s",
-          caller.user(),
-          route.role().text(),
-          route.selfService() ? ", nor rights on the claims of a namespace that has volumes" : "");
+              RefusedException.Kind.FORBIDDEN,
+              "user %s does not have the %s role%s",
+              caller.user(),
+              route.role().text(),
+              route.selfService()
+                  ? ", nor rights on the claims of a namespace that has volumes"
+                  : "")
+          .withRemedy(
+              route.role() == Role.ADMIN
+                  ? "Use a token with the admin role. On Kubernetes, an administrator can bind the"
+                      + " ClusterRole ashlar-admin to you."
+                  : "");
     }
     exchange.attribute(Scope.class.getName(), scope);
   }
 
   public static Scope of(Context exchange) {
     return exchange.attribute(Scope.class.getName());
+  }
+
+  private Ownership newOwnership() {
+    return api.backups().orElseThrow().ownership();
+  }
+
+  /** The services, which show a tenant only the points of their own namespaces. */
+  public Services services() {
+    return isTenant() ? api.services().restrictedTo(ownership.get()) : api.services();
+  }
+
+  /**
+   * @param volume one that the caller has reached already
+   */
+  public ClaimHistory visible(ClaimHistory history, Optional<String> volume) {
+    return isTenant() ? history.only(ownership.get()::owns, volume) : history;
   }
 
   public String user() {
@@ -115,11 +143,20 @@ public final class Scope {
   }
 
   public boolean sees(VolumeRecord volume) {
-    return !isTenant() || namespaceOf(volume).filter(namespaces()::contains).isPresent();
+    return !isTenant() || ownNamespaceOf(volume).isPresent();
+  }
+
+  private Optional<String> ownNamespaceOf(VolumeRecord volume) {
+    return namespaceOf(volume)
+        .filter(
+            it ->
+                namespaces().contains(it)
+                    && (!volume.trashed() || ownership.get().ownsTrashed(volume, it)));
   }
 
   public boolean sees(BackupRecord backup) {
-    return !isTenant() || namespaces().contains(namespaceOf(backup));
+    return !isTenant()
+        || (namespaces().contains(namespaceOf(backup)) && ownership.get().owns(backup));
   }
 
   /** By id, name or claim. On a route that changes something, a tenant needs the right to. */
@@ -161,7 +198,10 @@ public final class Scope {
     TrashService trash = api.services().trash();
     return isTenant()
         ? own(
-            reference, trash::require, it -> it, TrashService.notFound(reference.replace(':', '/')))
+            reference,
+            it -> trash.require(it, this::sees),
+            it -> it,
+            TrashService.notFound(reference.replace(':', '/')))
         : trash.require(reference);
   }
 
@@ -176,8 +216,7 @@ public final class Scope {
       throw absent;
     }
     T found = find.apply(reference);
-    requireRight(
-        namespaceOf(record.apply(found)).filter(namespaces()::contains).orElseThrow(() -> absent));
+    requireRight(ownNamespaceOf(record.apply(found)).orElseThrow(() -> absent));
     return found;
   }
 

@@ -10,12 +10,37 @@ import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.VolumeParameter;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** Describes volumes and snapshots in the terms of the repository format. */
 public final class Manifests {
+  /** A restored volume inherits these, unless a claim's class and labels describe it. */
+  private static final Set<VolumeParameter> OWN_SETTINGS =
+      EnumSet.of(
+          VolumeParameter.KEEP_DELETED,
+          VolumeParameter.BACKUP_EXEMPT,
+          VolumeParameter.IOPS_LIMIT,
+          VolumeParameter.IOPS_READ_LIMIT,
+          VolumeParameter.IOPS_WRITE_LIMIT,
+          VolumeParameter.BANDWIDTH_LIMIT,
+          VolumeParameter.BANDWIDTH_READ_LIMIT,
+          VolumeParameter.BANDWIDTH_WRITE_LIMIT,
+          VolumeParameter.READ_POLICY,
+          VolumeParameter.READ_AHEAD,
+          VolumeParameter.NFS_SQUASH);
+
   private Manifests() {}
+
+  /** What a volume inherits whose settings come from elsewhere, as a claim's do. */
+  public static Map<String, String> basicParameters(Manifest backup) {
+    Map<String, String> parameters = new TreeMap<>(backup.volume().parameters());
+    OWN_SETTINGS.forEach(it -> parameters.remove(it.key()));
+    return parameters;
+  }
 
   public static Manifest.Volume volume(VolumeRecord volume) {
     VolumeSpec spec = volume.spec();
@@ -32,12 +57,19 @@ public final class Manifests {
     origins.add(new Manifest.Origin(volume.id().value(), Integer.MAX_VALUE));
     // Placement is left out: it names nodes and zones that another cluster lacks.
     Map<String, String> parameters =
-        Map.of(
-            VolumeParameter.REPLICAS.key(), String.valueOf(spec.replicas()),
-            VolumeParameter.FAILURE_MODE.key(), spec.failureMode().text(),
-            VolumeParameter.COMPRESSION.key(), spec.compression().text(),
-            VolumeParameter.ENCRYPTION.key(), String.valueOf(volume.key().isPresent()),
-            VolumeParameter.SECTOR_SIZE.key(), VolumeParameter.SECTOR_SIZE.in(spec.settings()));
+        new TreeMap<>(
+            Map.of(
+                VolumeParameter.REPLICAS.key(), String.valueOf(spec.replicas()),
+                VolumeParameter.FAILURE_MODE.key(), spec.failureMode().text(),
+                VolumeParameter.COMPRESSION.key(), spec.compression().text(),
+                VolumeParameter.ENCRYPTION.key(), String.valueOf(volume.key().isPresent()),
+                VolumeParameter.SECTOR_SIZE.key(),
+                    VolumeParameter.SECTOR_SIZE.in(spec.settings())));
+    for (VolumeParameter own : OWN_SETTINGS) {
+      if (spec.settings().containsKey(own.key())) {
+        parameters.put(own.key(), own.in(spec.settings()));
+      }
+    }
     return new Manifest.Volume(
         volume.id().value(),
         spec.name(),
@@ -48,7 +80,8 @@ public final class Manifests {
         volume.key().map(WrappedKey::text).orElse(""),
         volume.key().map(WrappedKey::check).orElse(""),
         origins,
-        spec.claimMetadata());
+        spec.claimMetadata(),
+        spec.claim().flatMap(ClaimState::namespaceUid));
   }
 
   public static Manifest.Point untaken(VolumeRecord volume, long nowMillis) {

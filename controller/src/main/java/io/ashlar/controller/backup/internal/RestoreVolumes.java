@@ -49,13 +49,32 @@ public record RestoreVolumes(
   /** With the backup's parameters as defaults. Repeating it retries a failed restore at once. */
   public VolumeRecord create(
       VolumeRequest request, BackupRecord backup, boolean standby, String keySecret) {
-    return create(request, backup, catalog.readableIn(backup, 0), standby, keySecret);
+    return create(
+        request,
+        backup,
+        catalog.readableIn(backup, 0),
+        standby,
+        keySecret,
+        Manifests.basicParameters(backup.manifest()));
+  }
+
+  /** The same for a volume without a claim, which inherits its source's own settings too. */
+  public VolumeRecord createWithSettings(
+      VolumeRequest request, BackupRecord backup, boolean standby, String keySecret) {
+    return create(
+        request,
+        backup,
+        catalog.readableIn(backup, 0),
+        standby,
+        keySecret,
+        backup.manifest().volume().parameters());
   }
 
   /** A standby that follows this one of the targets that hold the backup. */
   public VolumeRecord createStandby(
       VolumeRequest request, BackupRecord backup, String target, String keySecret) {
-    return create(request, backup, target, true, keySecret);
+    return create(
+        request, backup, target, true, keySecret, Manifests.basicParameters(backup.manifest()));
   }
 
   private VolumeRecord create(
@@ -63,7 +82,8 @@ public record RestoreVolumes(
       BackupRecord backup,
       String target,
       boolean standby,
-      String keySecret) {
+      String keySecret,
+      Map<String, String> defaults) {
     Restore restore =
         Restore.begin(
             new Restore.Source(backup.id(), target, backup.volumeId(), keySecret, false),
@@ -73,7 +93,7 @@ public record RestoreVolumes(
             request.withSecrets(credentials.secret(keySecret)),
             backup,
             restore,
-            backup.manifest().volume().parameters(),
+            defaults,
             deadlines.get());
     if (RestoreChanges.of(volume).phase() == (standby ? Phase.RESTORING : Phase.STANDBY)) {
       throw new RefusedException(

@@ -11,6 +11,7 @@ import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.restore.TrashService;
 import io.ashlar.controller.internal.rewind.RewindPoints;
 import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.tenancy.Ownership;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.state.RefusedException;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  */
 record NamespaceData(String namespace, BackupContext backups, Claims bindings) {
   Services services() {
-    return backups.services();
+    return backups.services().restrictedTo(backups.ownership());
   }
 
   ClaimObjects claims() {
@@ -80,15 +81,21 @@ record NamespaceData(String namespace, BackupContext backups, Claims bindings) {
   }
 
   BackupRecord backup(String reference) {
+    Ownership ownership = backups.ownership();
     return new Backups(backups)
-        .get(reference, it -> it.manifest().volume().namespace().equals(namespace));
+        .get(
+            reference,
+            it -> it.manifest().volume().namespace().equals(namespace) && ownership.owns(it));
   }
 
   /** The id of a volume in the trash. */
   String trashed(String reference) {
+    Ownership ownership = backups.ownership();
     List<String> matches =
         services().trash().list().stream()
-            .filter(it -> namesOf(it).anyMatch(reference::equals))
+            .filter(
+                it ->
+                    namesOf(it).anyMatch(reference::equals) && ownership.ownsTrashed(it, namespace))
             .map(it -> it.id().value())
             .toList();
     if (matches.size() > 1) {

@@ -4,6 +4,7 @@ import io.ashlar.backup.internal.Lineage;
 import io.ashlar.backup.internal.history.VolumeLine;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.internal.VolumeHistory;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,20 @@ public record ClaimHistory(String cluster, List<Branch> branches) {
                             .toList()))
             .filter(it -> it.record().isPresent() || it.hasData())
             .toList());
+  }
+
+  /** With only these points, and without the volumes that are left with none. */
+  public ClaimHistory only(Predicate<RestorePoint> visible, Optional<String> keptVolume) {
+    List<Branch> left = new ArrayList<>();
+    for (Branch branch : branches) {
+      List<RestorePoint> points = branch.points().stream().filter(visible).toList();
+      if (keptVolume.equals(Optional.of(branch.volume()))) {
+        left.add(branch);
+      } else if (!points.isEmpty()) {
+        left.add(new Branch(branch.volume(), branch.lineage(), branch.record(), points));
+      }
+    }
+    return new ClaimHistory(cluster, left);
   }
 
   /** The branches whose data no other replaces, this cluster's first. Several are a fork. */

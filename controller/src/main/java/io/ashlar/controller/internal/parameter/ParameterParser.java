@@ -133,8 +133,14 @@ public final class ParameterParser {
     for (VolumeParameter parameter : VolumeParameter.with(Support.IMMUTABLE)) {
       if (values.containsKey(parameter.key())) {
         throw Checks.invalid(
-            "parameter '%s' cannot be changed yet on an existing volume; after %s these can: %s",
-            parameter.key(), PREFIX, names(Support.MUTABLE));
+            "parameter '%s' cannot be changed yet on an existing volume%s; after %s these can: %s",
+            parameter.key(),
+            parameter == VolumeParameter.SECTOR_SIZE
+                ? ", but a clone can have another size: use 'ashlar volume create COPY --from-volume VOLUME sector-size=%s', or that label on a claim with a dataSource"
+                    .formatted(values.get(parameter.key()))
+                : "",
+            PREFIX,
+            names(Support.MUTABLE));
       }
     }
   }

@@ -28,6 +28,11 @@ public interface ClaimObjects {
     return Optional.empty();
   }
 
+  /** A consistent read. Empty if there is no such namespace. */
+  default Optional<NamespaceIdentity> namespace(String name) {
+    return Optional.of(NamespaceIdentity.TIMELESS);
+  }
+
   /** Creates a PersistentVolume and its claim. Idempotent. */
   void bind(ClaimTemplate claim, VolumeRecord volume);
 

@@ -12,6 +12,7 @@ import io.ashlar.keys.KeyException;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -20,9 +21,14 @@ import java.util.stream.Stream;
  */
 record TargetKeys(Movers movers, TargetCredentials credentials) {
   /**
+   * @param lost whether the repository had lost every copy of its key
    * @param warning why the repository lacks a copy under the current wrapping key, or empty
    */
-  record Synced(TargetRecord target, String warning) {}
+  record Synced(TargetRecord target, boolean lost, String warning) {
+    Synced(TargetRecord target, String warning) {
+      this(target, false, warning);
+    }
+  }
 
   Synced sync(TargetRecord target, String node) {
     if (!target.spec().encrypts()) {
@@ -36,8 +42,23 @@ record TargetKeys(Movers movers, TargetCredentials credentials) {
 
   private Synced sync(TargetRecord target, String node, SyncKeysRequest read, Keyring keyring) {
     SyncKeysReply found = call(node, read);
+    Optional<WrappedKey> known =
+        target
+            .key()
+            .filter(_ -> target.initialized().equals(target.spec().location()))
+            .or(() -> credentials.catalog().repositoryKeys.find(target.spec().location()));
     if (found.getId().isEmpty() && target.mayCreate()) {
-      found = call(node, adding(read, keyring, keyring.newKey()).setCreate(true).build());
+      try {
+        found = call(node, adding(read, keyring, keyring.newKey()).setCreate(true).build());
+      } catch (RefusedException holdsBackups) {
+        if (known.isEmpty()) {
+          throw holdsBackups;
+        }
+      }
+    }
+    if (found.getId().isEmpty() && known.isPresent()) {
+      // The listing tries the key on a manifest, and fails if there is none.
+      return new Synced(target.withKey(known.get()), "");
     }
     if (found.getId().isEmpty()) {
       throw new RefusedException(
@@ -52,7 +73,10 @@ record TargetKeys(Movers movers, TargetCredentials credentials) {
     WrappedKey usable =
         RepositoryKeys.unlock(
                 found.getId(),
-                Stream.concat(target.key().stream(), stored.stream()).distinct().toList(),
+                Stream.of(target.key().stream(), stored.stream(), known.stream())
+                    .flatMap(it -> it)
+                    .distinct()
+                    .toList(),
                 keyring)
             .wrapped();
     requireSameKey(target, usable);
@@ -64,10 +88,11 @@ record TargetKeys(Movers movers, TargetCredentials credentials) {
       if (!stored.contains(current)) {
         var _ = call(node, adding(read, keyring, current).build());
       }
-      return new Synced(target.withKey(current), "");
+      return new Synced(target.withKey(current), stored.isEmpty(), "");
     } catch (KeyException | RefusedException failed) {
       return new Synced(
           target.withKey(usable),
+          stored.isEmpty(),
           "its key cannot be stored under the current wrapping key: " + failed.getMessage());
     }
   }

@@ -149,14 +149,28 @@ public final class TargetSync {
                 .setCreate(target.mayCreate())
                 .addAllAddNotes(notes)
                 .build());
+    if (listing.markerLost) {
+      keyed =
+          new TargetKeys(movers, credentials).sync(keyed.target(), node); // stores the key again
+    }
+    if (keyed.target().spec().encrypts()) {
+      var _ =
+          catalog.repositoryKeys.keep(target.spec().location(), keyed.target().key().orElseThrow());
+    }
+    String warning = listing.warning.isEmpty() ? keyed.warning() : listing.warning;
+    // The loss is repaired at once, so its report stays until a user asks for a listing.
+    if (listing.markerLost || keyed.lost() || (target.losesObjects() && !target.pending())) {
+      warning = TargetRecord.LOSES_OBJECTS + (warning.isEmpty() ? "" : "; " + warning);
+    }
     return keyed
         .target()
         .withOpen(listing.open)
         .withRefusedNotes(listing.notesRefused && catalog.targets.allows(Feature.REFUSED_NOTES))
-        .listed(listing.warning.isEmpty() ? keyed.warning() : listing.warning);
+        .listed(warning);
   }
 
-  private record Listing(List<String> open, String warning, boolean notesRefused) {}
+  private record Listing(
+      List<String> open, String warning, boolean notesRefused, boolean markerLost) {}
 
   private Listing sync(
       String name, TargetRecord target, String node, ListManifestsRequest request) {
@@ -216,6 +230,9 @@ public final class TargetSync {
                   manifest.lineage().map(it -> it.withFormerNames(Stream.empty())),
                   manifest.intervalSeconds());
         }
+        if (!catalog.backups.allows(Feature.NAMESPACE_OWNERS)) {
+          manifest = manifest.withoutNamespaceUid();
+        }
         if (!catalog.backups.allows(Feature.MIRROR_MEMBERS)) {
           manifest = manifest.withMembers(List.of());
         }
@@ -235,7 +252,10 @@ public final class TargetSync {
           .forEach((volume, refs) -> recordListing(name, volume, refs));
     }
     return new Listing(
-        open, unreadable.message(), listed.stream().anyMatch(ManifestRef::getNotesRefused));
+        open,
+        unreadable.message(),
+        listed.stream().anyMatch(ManifestRef::getNotesRefused),
+        listed.stream().anyMatch(ManifestRef::getMarkerLost));
   }
 
   /** Adds the target to a volume's listed backups, and the volume's notes to the newest of them. */

@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.internal.ClaimClass;
+import io.ashlar.controller.backup.internal.Manifests;
 import io.ashlar.controller.backup.internal.RestoreVolumes;
 import io.ashlar.controller.internal.parameter.LabelParameters;
 import io.ashlar.controller.internal.parameter.ParameterLocks;
@@ -132,7 +133,7 @@ public record RestoreToClaim(
                 LabelParameters.of(
                     chosen.template().labels(),
                     chosen.parameters(),
-                    it.manifest().volume().parameters())));
+                    Manifests.basicParameters(it.manifest()))));
     parameters.putAll(request.parameters());
     return VolumeRequest.of(request.name(), request.size(), request.uses().getFirst(), parameters);
   }

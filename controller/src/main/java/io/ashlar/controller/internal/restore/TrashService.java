@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Lists, restores and purges the volumes in the trash. Every change can be repeated. */
 public final class TrashService {
@@ -55,19 +56,24 @@ public final class TrashService {
 
   /** By id, name or former claim. A colon may replace the slash, which proxies decode. */
   public VolumeRecord require(String reference) {
+    return require(reference, _ -> true);
+  }
+
+  /** The same, as if a claim had only these volumes in the trash. */
+  public VolumeRecord require(String reference, Predicate<VolumeRecord> among) {
     String claim = reference.replace(':', '/');
     return records
         .findByIdOrName(reference)
-        .or(() -> byClaim(claim))
+        .or(() -> byClaim(claim, among))
         .map(Versioned::value)
         .filter(VolumeRecord::trashed)
         .orElseThrow(() -> notFound(claim));
   }
 
-  private Optional<Versioned<VolumeRecord>> byClaim(String claim) {
+  private Optional<Versioned<VolumeRecord>> byClaim(String claim, Predicate<VolumeRecord> among) {
     List<VolumeId> matches =
         list().stream()
-            .filter(it -> TrashEntry.displayName(it).equals(claim))
+            .filter(it -> TrashEntry.displayName(it).equals(claim) && among.test(it))
             .map(VolumeRecord::id)
             .toList();
     if (matches.size() > 1) {

@@ -207,6 +207,9 @@ public final class RewindPoints {
                         "'%s' is %s a time such as '10m ago' or 2026-03-01T14:30:00Z, with its"
                             + " zone",
                         text, negation));
+    if (time.isBefore(Instant.EPOCH)) {
+      throw Checks.invalid("%s is before 1970: check the year", time);
+    }
     if (time.isAfter(now)) {
       throw Checks.invalid("%s is in the future: check the time zone", time);
     }

@@ -2,6 +2,7 @@ package io.ashlar.controller.internal.rewind;
 
 import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.parameter.ParameterLocks;
 import io.ashlar.controller.internal.parameter.Parameters;
 import io.ashlar.controller.internal.ports.ClaimObjects;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -52,6 +54,10 @@ public final class RewindService {
   private final VolumeRecords records;
   private final VolumeService volumes;
   private final Histories histories;
+
+  /** Which points of the claim's earlier volumes the caller may reach. */
+  private final Predicate<RestorePoint> visible;
+
   private final Optional<ClaimObjects> claims;
   private final VolumeHolds holds;
 
@@ -60,7 +66,9 @@ public final class RewindService {
       VolumeRecords records,
       VolumeService volumes,
       Histories histories,
-      Optional<ClaimObjects> claims) {
+      Optional<ClaimObjects> claims,
+      Predicate<RestorePoint> visible) {
+    this.visible = visible;
     this.cluster = cluster;
     this.records = records;
     this.volumes = volumes;
@@ -158,7 +166,12 @@ public final class RewindService {
   private ClaimHistory historyOf(VolumeRecord volume) {
     return histories
         .around(volume)
-        .within(volume.spec().claim().map(ClaimState::namespace).orElse(""));
+        .within(volume.spec().claim().map(ClaimState::namespace).orElse(""))
+        .only(visible, Optional.of(volume.id().value()));
+  }
+
+  public RewindService restrictedTo(Predicate<RestorePoint> points) {
+    return new RewindService(cluster, records, volumes, histories, claims, points);
   }
 
   private Instant now() {

@@ -2,6 +2,7 @@ package io.ashlar.controller.internal.schedule;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.backup.internal.Manifests;
 import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.backup.internal.RestoreVolumes;
 import io.ashlar.controller.internal.repository.TargetCredentials;
@@ -197,7 +198,7 @@ public final class DrillRunner {
             Restore.begin(
                 new Restore.Source(backup.id(), backup.target(), source.id(), keySecret, false),
                 Restore.Phase.DRILL),
-            source.parameters(),
+            Manifests.basicParameters(backup.manifest()),
             deadlines.get());
   }
 

@@ -18,6 +18,7 @@ import io.ashlar.controller.internal.rewind.RollbackService;
 import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
 import io.ashlar.controller.internal.snapshot.SnapshotIndex;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.tenancy.Ownership;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.internal.volume.VolumeService;
@@ -105,7 +106,8 @@ public record Services(
             records,
             volumes,
             new Histories(cluster, ports.backups()),
-            ports.trash().claims()),
+            ports.trash().claims(),
+            _ -> true),
         callWait);
   }
 
@@ -124,6 +126,21 @@ public record Services(
             rewinds,
             longest)
         : this;
+  }
+
+  /** The same services, for one request of a tenant. */
+  public Services restrictedTo(Ownership ownership) {
+    return new Services(
+        ports,
+        records,
+        volumes,
+        snapshots,
+        groupSnapshots,
+        attachments,
+        nodes,
+        trash,
+        rewinds.restrictedTo(ownership::owns),
+        timeout);
   }
 
   /** For a request that starts now. */

@@ -38,6 +38,7 @@ final class BackupFindings {
     Stream<Finding> own =
         Stream.of(
                 unavailable(new Targets(context)),
+                losingObjects(new Targets(context)),
                 expiring(new Targets(context)),
                 count(
                     new Schedules(context).list(),
@@ -121,6 +122,18 @@ final class BackupFindings {
         FindingCode.BACKUP_TARGET_UNAVAILABLE,
         "Unavailable backup targets",
         "Fix the cause. The target is checked again every ten seconds.");
+  }
+
+  private static Optional<Finding> losingObjects(Targets targets) {
+    return targets(
+        targets.list().stream()
+            .filter(it -> it.value().losesObjects())
+            .map(it -> it.key() + ": " + it.value().message())
+            .toList(),
+        FindingCode.BACKUP_TARGET_LOSES_OBJECTS,
+        "Backup targets from which something else deletes objects",
+        "Remove the lifecycle rule or cleanup job, and verify the backups that you rely on. 'ashlar"
+            + " backup target sync NAME' then ends this warning.");
   }
 
   private static Optional<Finding> expiring(Targets targets) {

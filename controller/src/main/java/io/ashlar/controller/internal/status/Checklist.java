@@ -25,6 +25,7 @@ public record Checklist(List<Item> items) {
    * @param exempt it needs no backup
    * @param backupAge of its newest undamaged backup in an available target
    * @param unavailableTargets those that hold its other undamaged backups
+   * @param lacksKey others of its backups need a key of which no copy is known
    * @param proven an undamaged backup has passed a drill
    * @param replicas in total
    * @param raisable it has two replicas, and could have a third
@@ -35,6 +36,7 @@ public record Checklist(List<Item> items) {
       boolean exempt,
       Optional<Duration> backupAge,
       Set<String> unavailableTargets,
+      boolean lacksKey,
       boolean proven,
       boolean trash,
       int replicas,
@@ -169,6 +171,15 @@ public record Checklist(List<Item> items) {
      */
     Item ofBackups(String name, Predicate<Volume> lacks, String wanted, String remedy) {
       Predicate<Volume> fails = lacks.and(it -> !it.exempt);
+      if (volumes.stream().anyMatch(fails.and(Volume::lacksKey))) {
+        return lacking(
+                name,
+                fails,
+                "without %s, not counting those that need an unsaved key".formatted(wanted),
+                "Run 'ashlar cluster recovery-kit ashlar-kit.yaml', store the file elsewhere, and"
+                    + " check it with --check.")
+            .orElseThrow();
+      }
       Set<String> targets = new TreeSet<>();
       volumes.stream().filter(fails).forEach(it -> targets.addAll(it.unavailableTargets));
       Optional<Item> failed =

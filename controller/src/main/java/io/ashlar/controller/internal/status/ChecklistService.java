@@ -8,6 +8,7 @@ import io.ashlar.controller.internal.schedule.DrillState;
 import io.ashlar.controller.internal.volume.AutoReplicas;
 import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.internal.volume.VolumeLookup;
+import io.ashlar.controller.keys.internal.KeyCopies;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.reconcile.Cluster;
@@ -39,7 +40,8 @@ public record ChecklistService(
     StatusService status,
     VolumeLookup lookup,
     TrashPolicy trash,
-    Optional<BackupContext> backups) {
+    Optional<BackupContext> backups,
+    Optional<KeyCopies> keys) {
   public Checklist check() {
     Map<String, List<BackupRecord>> good =
         backups.stream()
@@ -89,8 +91,12 @@ public record ChecklistService(
       Map<NodeId, String> zones) {
     List<BackupRecord> good = new ArrayList<>();
     Set<String> unavailable = new HashSet<>();
+    boolean lacksKey = false;
     for (BackupRecord backup : recorded) {
-      if (available.stream().anyMatch(backup::isIn)) {
+      if (keys.isPresent()
+          && backups.orElseThrow().catalog().keysOf(backup).anyMatch(keys.get()::isUnsaved)) {
+        lacksKey = true;
+      } else if (available.stream().anyMatch(backup::isIn)) {
         good.add(backup);
       } else {
         unavailable.add(backup.target());
@@ -104,6 +110,7 @@ public record ChecklistService(
             .map(it -> Duration.ofMillis(now - it.createdMillis()))
             .min(Comparator.naturalOrder()),
         unavailable,
+        lacksKey,
         DrillState.provenAmong(good).isPresent(),
         !trash.keepFor(cluster, volume).isZero(),
         volume.spec().copies(),

@@ -29,6 +29,12 @@ public enum FindingCode {
       "A target's SAS token expires within a week, or is in the last quarter of a shorter life.",
       "Put a new token into the target's Secret. Nothing needs a restart.",
       "backup.md#renew-credentials"),
+  BACKUP_TARGET_LOSES_OBJECTS(
+      "A backup target has lost its marker or its key while it still held backups, so something"
+          + " else deletes its objects.",
+      "Remove the lifecycle rule or cleanup job, verify the backups, and run `ashlar backup target"
+          + " sync NAME`.",
+      "backup.md#verify-backups"),
   BACKUP_TARGET_UNAVAILABLE(
       "A backup target cannot be listed.",
       "Read its message in `ashlar backup target list`, and check its address, mount and"
@@ -72,6 +78,10 @@ public enum FindingCode {
           + " nodes have.",
       "Keep the node's disks. If the store was lost, run `ashlar cluster set-id`.",
       "recovery.md#the-nodes-are-refused"),
+  CLUSTER_KEY_MISSING(
+      "The cluster key's Secret is gone, or lacks a key that volumes or backup targets need.",
+      "Run `ashlar cluster recovery-kit --restore FILE`. Mounted volumes keep working meanwhile.",
+      "encryption.md#restore-the-cluster-key"),
   CLUSTER_KEY_NOT_SAVED(
       "Data depends on the cluster key, and no copy of that key has been checked.",
       "Run `ashlar cluster recovery-kit FILE`, store the file elsewhere, and check it with"

@@ -416,6 +416,9 @@ public final class StatusService {
     if (findings.stream().anyMatch(it -> it.kind() == FindingCode.REPLICAS_DIFFER)) {
       return "Some replicas hold different data.";
     }
+    if (findings.stream().anyMatch(it -> it.kind() == FindingCode.CLUSTER_KEY_MISSING)) {
+      return "The cluster key is missing.";
+    }
     if (findings.stream()
         .anyMatch(
             it -> it.severity() == Severity.CRITICAL && it.kind() != FindingCode.POOL_IN_MEMORY)) {
@@ -452,7 +455,9 @@ public final class StatusService {
       return "Some pods wait for their volumes.";
     }
     if (!volumes.isEmpty()) {
-      return "Data is safe: all replicas are in sync.";
+      return worst(findings) == Severity.WARNING
+          ? "All replicas are in sync, but something needs attention."
+          : "Data is safe: all replicas are in sync.";
     }
     return UnrecordedReplicas.of(cluster).volumes() == 0
         ? "There are no volumes yet."

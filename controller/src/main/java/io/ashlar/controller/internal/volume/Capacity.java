@@ -158,7 +158,7 @@ public record Capacity(long availableBytes, long volumeBytesMax) {
         cluster
             .space()
             .planReplicas(record, PlacementRequest.more(missing, next, holders, Set.of()));
-    if (plan.chosen().size() < missing) {
+    if (plan.chosen().size() + cluster.space().trash().wouldFit(plan, missing) < missing) {
       throw Checks.invalid(
           "writes would stop: %d replicas with failure mode %s need %d nodes, and %d are available;"
               + " add nodes or disks, or ask for less (%.400s)",

@@ -99,14 +99,14 @@ final class VolumeDeleter {
     if (record.share().isPresent()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
-          "volume %s is published on nodes %s: unpublish it first",
+          "volume %s is in use on nodes %s: stop its pods, or unmount or detach it first",
           record.id(),
           Share.of(record).nodeNames());
     }
     if (record.membership().inUse()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
-          "volume %s is published on node %s: unpublish it first",
+          "volume %s is in use on node %s: stop its pods, or unmount or detach it first",
           record.id(),
           HealthReport.names(record.membership().attachedNodes()));
     }

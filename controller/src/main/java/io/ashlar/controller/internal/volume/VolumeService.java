@@ -86,10 +86,7 @@ public final class VolumeService {
     return expanded;
   }
 
-  /**
-   * Like {@link #update}, for the owner of a claim: it refuses locked parameters, and those under
-   * which writes would stall for lack of nodes.
-   */
+  /** Like {@link #update}, for the owner of a claim: it refuses locked parameters. */
   public void modify(String volumeId, Map<String, String> parameters, Deadline deadline) {
     Checks.requireVolumeId(volumeId);
     Map<String, String> wanted = Parameters.mutable(parameters);
@@ -97,7 +94,7 @@ public final class VolumeService {
     Map<String, String> changes = new AutoReplicas(cluster).resolve(record, wanted);
     VolumeUpdate update = new VolumeUpdate(Optional.empty(), ParameterUpdate.parse(changes));
     ParameterLocks.requireKept(Parameters.ofVolume(record), changes);
-    Capacity.requireWritable(cluster, record, update.applied(record.spec()));
+
     var _ = update(volumeId, update, OptionalLong.empty(), deadline);
   }
 

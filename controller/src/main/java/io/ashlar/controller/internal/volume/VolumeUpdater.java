@@ -42,6 +42,7 @@ final class VolumeUpdater {
     requireHeadroom(before, update.applied(before.spec()).sizeBytes() - before.spec().sizeBytes());
     DiskClassChecks.requireChange(cluster, before.spec(), update.applied(before.spec()));
     CloneModes.requireChange(cluster, before, update.applied(before.spec()));
+    Capacity.requireWritable(cluster, before, update.applied(before.spec()));
     boolean upgraded = cluster.volumes().allows(Feature.VOLUME_SETTINGS);
     Versioned<VolumeRecord> changed =
         records

@@ -29,8 +29,10 @@ public final class KeyCopies {
   private final String secret;
   private final Supplier<Optional<String>> keys;
   private final Supplier<Stream<WrappedKey>> inUse;
+  private final Supplier<Stream<WrappedKey>> ofVolumesAndTargets;
   private final Records<Saved> records;
   private volatile Set<String> unsaved = Set.of();
+  private volatile List<String> missing = List.of();
 
   /**
    * @param keys as {@link WrappedKey#wrappedBy} names them
@@ -45,16 +47,19 @@ public final class KeyCopies {
   /**
    * @param keys reads the content of the Secret
    * @param inUse the keys of all volumes, targets and backups, from the caches
+   * @param ofVolumesAndTargets those of them that this cluster has wrapped or opened
    */
   public KeyCopies(
       String secret,
       Supplier<Optional<String>> keys,
       Supplier<Stream<WrappedKey>> inUse,
+      Supplier<Stream<WrappedKey>> ofVolumesAndTargets,
       ClusterStore store,
       IntPredicate levelReached) {
     this.secret = secret;
     this.keys = keys;
     this.inUse = inUse;
+    this.ofVolumesAndTargets = ofVolumesAndTargets;
     records = new Records<>(store, ClusterStore.Collection.CLUSTER, Saved.class, levelReached);
   }
 
@@ -65,8 +70,18 @@ public final class KeyCopies {
 
   /** Periodic, so that a status report waits for neither Kubernetes nor the store. */
   public synchronized void refresh() {
+    // Before the Secret, which has a key before anything uses it.
+    List<String> needed =
+        ofVolumesAndTargets
+            .get()
+            .filter(WrappedKey::needsClusterKey)
+            .map(WrappedKey::wrappedBy)
+            .distinct()
+            .sorted()
+            .toList();
+    Set<String> names = new HashSet<>(proofsByName().keySet());
+    missing = needed.stream().filter(it -> !names.contains(it)).toList();
     if (records.allows(Feature.KEY_COPIES)) {
-      Set<String> names = new HashSet<>(proofsByName().keySet());
       records.get(RECORD).ifPresent(it -> it.value().keys().forEach(names::remove));
       unsaved = names;
     }
@@ -75,6 +90,20 @@ public final class KeyCopies {
   /** The keys that data depends on, and of which no copy is known. */
   public List<String> atRisk() {
     return needed(unsaved);
+  }
+
+  /** Whether a copy of every key of the Secret is known, in use or not. */
+  public boolean isSaved() {
+    return unsaved.isEmpty();
+  }
+
+  public boolean isUnsaved(WrappedKey key) {
+    return unsaved.contains(key.wrappedBy());
+  }
+
+  /** The keys that volumes or targets need, and the Secret lacks. */
+  public List<String> missing() {
+    return missing;
   }
 
   /** Records the keys that these proofs are of. Returns the others that data depends on. */

@@ -40,6 +40,19 @@ public final class RestoreChanges {
     return unfinished(volume).isPresent() && active(volume).isEmpty();
   }
 
+  /** Whether the volume holds no complete state: a standby has one once it has applied a backup. */
+  public static boolean lacksData(VolumeRecord volume) {
+    Optional<Restore> restore = unfinished(volume);
+    if (restore.isEmpty()) {
+      return false;
+    }
+    return switch (restore.get().phase()) {
+      case RESTORING, IMPORTING -> true;
+      case STANDBY, PROMOTING, TAKING_OVER -> restore.get().applied().isEmpty();
+      case DEMOTING, DEMOTED, RESUMING, DRILL, DONE -> false;
+    };
+  }
+
   /** Whether the restore makes no progress without an operator. */
   public static boolean hasFailed(VolumeRecord volume) {
     return isStale(volume) || active(volume).filter(it -> it.attempt().stuck()).isPresent();

@@ -118,6 +118,11 @@ public record ScheduleSpec(
         "skipUnchanged applies only to snapshots that are not of a group: a backup also checks its"
             + " target, and a group needs all its members");
     require(
+        selector.length() <= LabelSelector.CHARACTERS_MAX,
+        "the selector has %s characters, and the limit is %s",
+        selector.length(),
+        LabelSelector.CHARACTERS_MAX);
+    require(
         LabelSelector.parse(selector).isPresent(),
         "invalid selector '%s': use the syntax of kubectl -l",
         selector);

@@ -27,6 +27,10 @@ public record TargetRecord(
     @StoredAs(value = "key", since = 4) Optional<WrappedKey> key,
     @StoredAs(value = "open", since = 4) List<String> open,
     @StoredAs(value = "refusesNotes", since = 6) Optional<Boolean> refusesNotes) {
+  /** How the message of such a target begins. */
+  public static final String LOSES_OBJECTS =
+      "something has deleted its marker or its key, which Ashlar writes again";
+
   public TargetRecord {
     observed = requireNonNullElse(observed, "");
     initialized = requireNonNullElse(initialized, "");
@@ -55,6 +59,10 @@ public record TargetRecord(
 
   public static TargetRecord of(TargetSpec spec) {
     return new TargetRecord(spec, "", "", false, "");
+  }
+
+  public boolean losesObjects() {
+    return message.startsWith(LOSES_OBJECTS);
   }
 
   public boolean pending() {

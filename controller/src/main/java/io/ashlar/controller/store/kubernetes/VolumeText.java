@@ -74,7 +74,7 @@ final class VolumeText implements StatusText {
         "conditions",
         List.of(
             condition("Writable", state.writable(), report),
-            condition("InSync", state == State.HEALTHY, report)));
+            condition("InSync", report.isInSync(), report)));
     return text;
   }
 

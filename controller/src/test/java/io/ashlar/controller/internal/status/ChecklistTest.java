@@ -22,6 +22,7 @@ final class ChecklistTest {
         false,
         Optional.of(Duration.ofHours(backupHours)),
         Set.of(),
+        false,
         proven,
         trash,
         replicas,

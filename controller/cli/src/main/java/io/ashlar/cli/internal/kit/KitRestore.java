@@ -7,10 +7,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.Call;
 import io.ashlar.cli.internal.client.generated.BackupTarget;
 import io.ashlar.cli.internal.client.generated.BackupTargetSpec;
 import io.ashlar.cli.internal.client.generated.BackupTargetState;
+import io.ashlar.cli.internal.client.generated.KeyCopy;
+import io.ashlar.cli.internal.client.generated.KeyCopyVerdict;
 import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.internal.text.KeyLines;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,14 +60,32 @@ public record KitRestore(RecoveryKit kit, Api api, Consumer<String> report) {
     KitSecrets secrets = new KitSecrets(api.kubernetes().get());
     if (!kit.clusterKey().isBlank()) {
       require(keySecret.isPresent(), "start the controllers with --cluster-key-secret");
-      secrets.merge(keySecret.get(), Map.of(RecoveryKit.KEY_ENTRY, kit.clusterKey()));
-      report.accept("Added the saved cluster key to Secret " + keySecret.get());
+      restoreClusterKey(secrets, keySecret.get());
     }
     for (Map.Entry<String, Map<String, String>> secret : kit.secrets().entrySet()) {
-      secrets.merge(secret.getKey(), secret.getValue());
+      secrets.merge(secret.getKey(), secret.getValue(), false);
       report.accept("Secret %s is in place".formatted(secret.getKey()));
     }
     addTargets(it -> kit.targets().get(it).deepCopy());
+  }
+
+  /** The kit's key wraps new data again, so that the kit keeps opening the cluster's backups. */
+  private void restoreClusterKey(KitSecrets secrets, String name)
+      throws Failure, InterruptedException {
+    Call<KeyCopyVerdict> prove =
+        Operations.proveKeyCopy(
+            KeyCopy.builder()
+                .proofs(KeyLines.of(kit.clusterKey()).stream().map(KeyLines::proof).toList())
+                .build());
+    boolean ownKeyUnused = api.call(prove).missing().isEmpty();
+    secrets.merge(name, Map.of(RecoveryKit.KEY_ENTRY, kit.clusterKey()), ownKeyUnused);
+    api.send(prove);
+    report.accept("Added the saved cluster key to Secret " + name);
+    if (!ownKeyUnused) {
+      report.accept(
+          "This cluster keeps using its own key, which data depends on already. Write a new kit:"
+              + " this one will not open its encrypted backups");
+    }
   }
 
   /** Read-only, so that a missing mount does not become a new, empty repository. */

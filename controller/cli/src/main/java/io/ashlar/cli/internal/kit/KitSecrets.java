@@ -27,8 +27,14 @@ record KitSecrets(Kubernetes kubernetes) {
         "Check its name, or restore it from an earlier kit.");
   }
 
-  /** Existing entries stay. Wrapping keys are added below those that the Secret has. */
-  void merge(String name, Map<String, String> saved) throws Failure, InterruptedException {
+  /**
+   * Existing entries stay.
+   *
+   * @param first whether the saved wrapping keys go above those that the Secret has, and so wrap
+   *     new data
+   */
+  void merge(String name, Map<String, String> saved, boolean first)
+      throws Failure, InterruptedException {
     Optional<ObjectNode> found = find(name);
     ObjectNode secret = found.orElseGet(JsonNodeFactory.instance::objectNode);
     secret
@@ -36,7 +42,7 @@ record KitSecrets(Kubernetes kubernetes) {
         .put("kind", "Secret")
         .withObject("/metadata")
         .put("name", objectName(name));
-    merged(entries(secret), saved).forEach(secret.withObject("/stringData")::put);
+    merged(entries(secret), saved, first).forEach(secret.withObject("/stringData")::put);
     var _ =
         found.isPresent()
             ? kubernetes.request("PUT", path(name), secret)
@@ -44,22 +50,20 @@ record KitSecrets(Kubernetes kubernetes) {
   }
 
   /** The entries to write. Newer credentials are not mixed with saved ones. */
-  static Map<String, String> merged(Map<String, String> present, Map<String, String> saved) {
+  static Map<String, String> merged(
+      Map<String, String> present, Map<String, String> saved, boolean first) {
     if (present.isEmpty()) {
       return saved;
     }
     String entry = RecoveryKit.KEY_ENTRY;
-    return saved.containsKey(entry) && !present.containsKey("vault-address")
-        ? Map.of(
-            entry,
-            String.join(
-                    "\n",
-                    KeyLines.of(
-                        present.getOrDefault(entry, "")
-                            + "\n"
-                            + TextFiles.normalize(saved.get(entry))))
-                + "\n")
-        : Map.of();
+    if (!saved.containsKey(entry) || present.containsKey("vault-address")) {
+      return Map.of();
+    }
+    String own = present.getOrDefault(entry, "");
+    String added = TextFiles.normalize(saved.get(entry));
+    return Map.of(
+        entry,
+        String.join("\n", KeyLines.of(first ? added + "\n" + own : own + "\n" + added)) + "\n");
   }
 
   private Optional<ObjectNode> find(String name) throws Failure, InterruptedException {

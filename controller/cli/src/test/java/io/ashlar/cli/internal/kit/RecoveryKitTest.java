@@ -89,14 +89,17 @@ final class RecoveryKitTest {
   @Test
   void aRestoreKeepsTheNewClustersKeyAndCredentials() {
     Map<String, String> saved = Map.of("encryption-key", KEY);
-    Map<String, String> both = KitSecrets.merged(Map.of("encryption-key", NEWER.strip()), saved);
+    Map<String, String> both =
+        KitSecrets.merged(Map.of("encryption-key", NEWER.strip()), saved, false);
+    assertThat(KitSecrets.merged(Map.of("encryption-key", NEWER), saved, true))
+        .containsEntry("encryption-key", KEY + NEWER);
 
     assertThat(both).containsEntry("encryption-key", NEWER + KEY);
-    assertThat(KitSecrets.merged(both, saved)).isEqualTo(both);
-    assertThat(KitSecrets.merged(Map.of(), saved)).isEqualTo(saved);
+    assertThat(KitSecrets.merged(both, saved, false)).isEqualTo(both);
+    assertThat(KitSecrets.merged(Map.of(), saved, false)).isEqualTo(saved);
     assertThat(
             KitSecrets.merged(
-                Map.of("AWS_ACCESS_KEY_ID", "new"), Map.of("AWS_SESSION_TOKEN", "old")))
+                Map.of("AWS_ACCESS_KEY_ID", "new"), Map.of("AWS_SESSION_TOKEN", "old"), false))
         .isEmpty();
   }
 }

@@ -95,13 +95,18 @@ public record HistoryResource(ApiServices api, Schedules schedules) implements R
                 .orElseGet(
                     () -> histories.of(Histories.claimOf(volume), List.of(volume), List.of()));
       }
-      return new Found(history, Optional.of(volume.id().value()));
+      Optional<String> holder = Optional.of(volume.id().value());
+      return new Found(scope.visible(history, holder), holder);
     } catch (RefusedException absent) {
       String[] claim = reference.split("[/:]", 2);
       return Optional.of(claim)
           .filter(_ -> absent.kind() == RefusedException.Kind.NOT_FOUND && claim.length == 2)
           .filter(_ -> !scope.isTenant() || scope.namespaces().contains(claim[0]))
-          .map(_ -> histories.ofClaim(claim[0] + "/" + claim[1]).within(claim[0]))
+          .map(
+              _ ->
+                  scope.visible(
+                      histories.ofClaim(claim[0] + "/" + claim[1]).within(claim[0]),
+                      Optional.empty()))
           .filter(it -> !it.heads().isEmpty())
           .map(it -> new Found(it, Optional.empty()))
           .orElseThrow(() -> absent);

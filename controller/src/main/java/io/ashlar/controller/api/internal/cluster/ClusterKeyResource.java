@@ -14,7 +14,8 @@ import java.util.Set;
 
 /** {@code /cluster-key}. It says where the key is, and never returns it. */
 public record ClusterKeyResource(ApiServices context) implements Resource {
-  private record Location(Optional<String> secret, Optional<String> file) {}
+  private record Location(
+      Optional<String> secret, Optional<String> file, Optional<Boolean> saved) {}
 
   private record Copy(List<String> proofs) {}
 
@@ -50,7 +51,8 @@ public record ClusterKeyResource(ApiServices context) implements Resource {
                 .keys()
                 .supplied()
                 .keyFile()
-                .map(it -> it.toAbsolutePath().toString())));
+                .map(it -> it.toAbsolutePath().toString()),
+            context.keyCopies().map(KeyCopies::isSaved)));
   }
 
   private void prove(Context exchange) {

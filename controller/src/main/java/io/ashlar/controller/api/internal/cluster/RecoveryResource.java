@@ -1,9 +1,11 @@
 package io.ashlar.controller.api.internal.cluster;
 
 import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.http.AuditLog;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.recovery.ClaimManifests;
 import io.ashlar.controller.recovery.ClusterRecovery;
 import io.ashlar.controller.state.RefusedException;
@@ -53,6 +55,11 @@ public record RecoveryResource(ApiServices context) implements Resource {
             "/recovery/confirm-time",
             "the time was not confirmed",
             this::confirmTime),
+        new Resource.Route(
+            HandlerType.POST,
+            "/recovery/hand-over",
+            "the history was not handed over",
+            this::handOver),
         new Resource.Route(
             HandlerType.GET,
             "/recovery/manifests",
@@ -120,6 +127,20 @@ public record RecoveryResource(ApiServices context) implements Resource {
     Requests.requireOnly(exchange, Set.of());
     Json.respond(
         exchange, 200, Json.TYPE, new DeclaredRestore(context.cluster().clock().declareRestore()));
+  }
+
+  private record NewHandOver(String namespace) {}
+
+  private record HandOver(String namespace, String until) {}
+
+  private void handOver(Context exchange) {
+    String namespace = Json.read(exchange, NewHandOver.class).namespace();
+    if (namespace == null || !namespace.matches("[a-z0-9][-a-z0-9]{0,62}")) {
+      throw Checks.invalid("'%s' is not the name of a namespace", namespace);
+    }
+    AuditLog.noteName(exchange, "namespace", namespace);
+    Instant until = context.backups().orElseThrow().ownership().handOver(namespace);
+    Json.respond(exchange, 200, Json.TYPE, new HandOver(namespace, until.toString()));
   }
 
   private record ConfirmedTime(String time) {}

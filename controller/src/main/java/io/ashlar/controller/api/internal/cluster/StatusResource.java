@@ -37,7 +37,8 @@ public record StatusResource(ApiServices context) implements Resource {
             context.status(),
             context.lookup(),
             context.services().ports().trash(),
-            context.backups());
+            context.backups(),
+            context.keyCopies());
     Json.respond(exchange, 200, Json.TYPE, service.check());
   }
 

@@ -42,6 +42,9 @@ final class ChangeSentences {
               "The volume was detached from node {node}[ with force={force}]"),
           entry("POST /recovery/declare-restore", "Declared a restore of the metadata store"),
           entry("POST /recovery/confirm-time", "Confirmed the cluster's time"),
+          entry(
+              "POST /recovery/hand-over",
+              "Handed the history of namespace {namespace} to its tenants"),
           entry("POST /branches", "Branched the claim into another namespace"),
           entry("POST /rewinds", "Started a rewind to snapshot {to}"),
           entry("POST /replacements", "Started a restore that replaces the volume"),

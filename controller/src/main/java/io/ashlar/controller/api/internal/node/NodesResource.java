@@ -115,7 +115,10 @@ public final class NodesResource implements Resource {
     NodeId node = new NodeId(exchange.pathParam("node"));
     Requests.requireOnly(exchange, Set.of("ttl"));
     Optional<Duration> lifetime =
-        Requests.query(exchange, "ttl").filter(it -> !it.equals("never")).map(Durations::parse);
+        Requests.query(exchange, "ttl")
+            .or(() -> Optional.of("24h"))
+            .filter(it -> !it.equals("never"))
+            .map(Durations::parse);
     NodeToken made =
         trust
             .flatMap(

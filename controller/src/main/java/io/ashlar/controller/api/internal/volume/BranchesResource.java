@@ -59,7 +59,7 @@ public record BranchesResource(ApiServices context) implements Resource {
     }
     AuditLog.noteVolume(exchange, sources.getFirst().id().value());
     BranchService.Result made =
-        context
+        Scope.of(exchange)
             .services()
             .branches()
             .orElseThrow(

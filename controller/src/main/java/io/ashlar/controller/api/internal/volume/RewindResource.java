@@ -142,7 +142,10 @@ public record RewindResource(ApiServices context) implements Resource {
 
   private void respondWithPlan(Context exchange, List<String> ids) {
     List<RewindService.Plan> plans =
-        context.services().rewinds().plan(ids, required("to", exchange.queryParam("to")));
+        Scope.of(exchange)
+            .services()
+            .rewinds()
+            .plan(ids, required("to", exchange.queryParam("to")));
     TakenSnapshot target = plans.getFirst().target();
     String name = target.snapshot().name();
     VolumeLookup lookup = context.lookup();
@@ -197,7 +200,7 @@ public record RewindResource(ApiServices context) implements Resource {
   private void beginGroup(Context exchange) {
     NewGroupRewind wanted = Json.read(exchange, NewGroupRewind.class);
     VolumeRecord first =
-        context
+        Scope.of(exchange)
             .services()
             .rewinds()
             .begin(
@@ -221,7 +224,7 @@ public record RewindResource(ApiServices context) implements Resource {
     NewRewind wanted = Json.read(exchange, NewRewind.class);
     String to = required("to", wanted.to());
     VolumeRecord volume =
-        context
+        Scope.of(exchange)
             .services()
             .rewinds()
             .begin(
@@ -237,7 +240,7 @@ public record RewindResource(ApiServices context) implements Resource {
       VolumeRequests.requireName(wanted.name());
     }
     RewindService.Copy copy =
-        context
+        Scope.of(exchange)
             .services()
             .rewinds()
             .copy(

@@ -68,7 +68,8 @@ public record VolumeJson(
     List<String> attachedNodes,
     LinkJson link,
     FileSystemUse fileSystemUse,
-    ComparisonJson comparison) {
+    ComparisonJson comparison,
+    Boolean inTrash) {
 
   /** Of a volume that is a device and nothing else. */
   public static final String RAW = "none";
@@ -139,7 +140,7 @@ public record VolumeJson(
         spec.name(),
         Long.toString(volume.revision()),
         health.stateText(),
-        health.message() + details.problem(volume.key()).map(it -> ": " + it).orElse(""),
+        message(record, health) + details.problem(volume.key()).map(it -> ": " + it).orElse(""),
         spec.sizeBytes(),
         fileSystem(record),
         spec.replicas(),
@@ -185,7 +186,19 @@ public record VolumeJson(
         attachedNodes(record),
         SourceLink.isLinked(record) ? LinkJson.of(record, details) : null,
         use.orElse(null),
-        ComparisonJson.of(record));
+        ComparisonJson.of(record),
+        record.deleted() ? record.trashed() : null);
+  }
+
+  private static String message(VolumeRecord record, HealthReport health) {
+    if (health.state() != VolumeSummary.State.DELETED) {
+      return health.message();
+    }
+    String kept =
+        record.trashed()
+            ? "it is in the trash"
+            : "only its snapshots or clones remain, which keep its replicas";
+    return health.message().replace(health.state().meaning(), kept);
   }
 
   private static List<String> attachedNodes(VolumeRecord record) {

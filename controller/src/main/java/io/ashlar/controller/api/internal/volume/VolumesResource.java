@@ -14,6 +14,8 @@ import io.ashlar.controller.internal.request.Page;
 import io.ashlar.controller.internal.rewind.RollbackService;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.status.Finding;
+import io.ashlar.controller.internal.status.Status;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.internal.volume.VolumeRequest;
@@ -110,7 +112,7 @@ public final class VolumesResource implements Resource {
 
   private void list(Context exchange) {
     Requests.requireOnly(
-        exchange, Set.of("limit", "after", "state", "node", "namespace", "selector"));
+        exchange, Set.of("limit", "after", "state", "node", "namespace", "selector", "finding"));
     Page<Versioned<VolumeRecord>> page =
         Page.ofVolumes(
             context.cluster().volumes().cached().all(),
@@ -120,7 +122,8 @@ public final class VolumesResource implements Resource {
                 .and(Scope.of(exchange)::sees)
                 .and(onNode(exchange))
                 .and(inNamespace(exchange))
-                .and(withLabels(exchange)));
+                .and(withLabels(exchange))
+                .and(inFinding(exchange)));
     VolumeDetails details = new VolumeDetails(context, Scope.of(exchange), page.entries());
     List<VolumeJson> items =
         page.entries().stream()
@@ -135,7 +138,7 @@ public final class VolumesResource implements Resource {
   private Predicate<VolumeRecord> inState(Context exchange) {
     Optional<String> text = Requests.query(exchange, "state");
     if (text.isEmpty()) {
-      return record -> !record.trashed();
+      return record -> !record.trashed() || Requests.query(exchange, "finding").isPresent();
     }
     if (STATES.stream().noneMatch(text.get()::equalsIgnoreCase)) {
       throw new RefusedException(
@@ -168,6 +171,25 @@ public final class VolumesResource implements Resource {
             .flatMap(it -> it.environment().claimedVolumes(namespace, selector).stream())
             .collect(Collectors.toSet());
     return record -> selected.contains(record.id());
+  }
+
+  private Predicate<VolumeRecord> inFinding(Context exchange) {
+    Optional<String> code = Requests.query(exchange, "finding");
+    if (code.isEmpty()) {
+      return _ -> true;
+    }
+    Scope scope = Scope.of(exchange);
+    Status status =
+        scope.isTenant()
+            ? context.status().reportOn(scope::sees, scope.namespaces())
+            : context.status().report();
+    Set<String> ids =
+        status.findings().stream()
+            .filter(it -> it.code().equals(code.get()))
+            .flatMap(it -> it.volumes().stream())
+            .map(Finding.Subject::id)
+            .collect(Collectors.toSet());
+    return record -> ids.contains(record.id().value());
   }
 
   private static Predicate<VolumeRecord> onNode(Context exchange) {

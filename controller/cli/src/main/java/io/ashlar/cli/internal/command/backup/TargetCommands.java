@@ -72,7 +72,7 @@ final class TargetCommands extends NamedResource<BackupTarget> {
     @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
     String name;
 
-    final void await(Api api) throws Failure, InterruptedException {
+    final BackupTarget await(Api api) throws Failure, InterruptedException {
       BackupTarget target =
           follow(
               api,
@@ -84,6 +84,7 @@ final class TargetCommands extends NamedResource<BackupTarget> {
         throw failure("target " + name + " is saved, but unavailable", target.message(), "");
       }
       print(target, VIEW);
+      return target;
     }
   }
 
@@ -140,7 +141,26 @@ final class TargetCommands extends NamedResource<BackupTarget> {
               : existing(api, Operations.getBackupTarget(name), "a URL").spec().toBuilder();
       Optional.ofNullable(url).ifPresent(spec::url);
       api.send(Operations.putBackupTarget(name, options.applyTo(spec)));
-      await(api);
+      if (!await(api).spec().readOnly().orElse(false)) {
+        remindOfKey(api);
+      }
+    }
+
+    /** Also a plain target's backups of encrypted volumes need the cluster key. */
+    private void remindOfKey(Api api) throws InterruptedException {
+      try {
+        if (api.call(Operations.locateClusterKey()).saved().orElse(true)) {
+          return;
+        }
+      } catch (Failure olderController) {
+        return;
+      }
+      notes()
+          .printf(
+              "Encrypted backups are unreadable without the cluster key, and no copy of it is"
+                  + " known. Save it outside the cluster, and prove that copy:%n  kubectl ashlar"
+                  + " cluster recovery-kit ashlar-kit.yaml%n  kubectl ashlar cluster recovery-kit"
+                  + " --check ashlar-kit.yaml%n");
     }
   }
 
@@ -153,7 +173,7 @@ final class TargetCommands extends NamedResource<BackupTarget> {
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
       api.send(Operations.syncBackupTarget(name));
-      await(api);
+      var _ = await(api);
     }
   }
 }

@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
       ClusterCommands.SetId.class,
       ClusterDeclareRestore.class,
       ClusterConfirmTime.class,
+      ClusterHandOver.class,
       ClusterRotateCa.class
     })
 public final class ClusterCommands {

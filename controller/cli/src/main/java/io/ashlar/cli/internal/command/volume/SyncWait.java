@@ -30,7 +30,11 @@ record SyncWait(Api api, PrintWriter notes) {
     ReplicaCounts replicas = ReplicaCounts.of(volume);
     return volume
             .state()
-            .is(VolumeState.HEALTHY, VolumeState.OUT_OF_SPACE, VolumeState.CORRUPT_BLOCKS)
+            .is(
+                VolumeState.HEALTHY,
+                VolumeState.INCOMPLETE,
+                VolumeState.OUT_OF_SPACE,
+                VolumeState.CORRUPT_BLOCKS)
         || (volume.state().is(VolumeState.DATA_LOST, VolumeState.REPLICAS_DIFFER)
             && replicas.inSync() >= replicas.desired());
   }
