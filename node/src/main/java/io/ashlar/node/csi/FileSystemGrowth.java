@@ -9,62 +9,77 @@ import io.ashlar.node.mount.MountTable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Grows a mounted file system with its device, on a node where no kubelet asks for that. */
 final class FileSystemGrowth {
+  private static final Executor AFTER_FAILURE =
+      CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES);
 
   private final VolumeAttacher attacher;
   private final NodeMounts mounts;
-  private final Consumer<NodeExpandVolumeRequest> expand;
+  private final Function<NodeExpandVolumeRequest, CompletableFuture<?>> expand;
 
-  /** The size of each device when its file system was mounted or last grown. */
-  private final Map<VolumeId, Long> sizes = new ConcurrentHashMap<>();
+  /** The device size that each file system is known to fill. A restart knows of none. */
+  private final Map<VolumeId, Long> filled = new ConcurrentHashMap<>();
+
+  /** Those with a request that runs, or has failed a moment ago. */
+  private final Set<VolumeId> busy = ConcurrentHashMap.newKeySet();
 
   /**
    * @param expand queues a request, and keeps its failure for the status
    */
   FileSystemGrowth(
-      VolumeAttacher attacher, NodeMounts mounts, Consumer<NodeExpandVolumeRequest> expand) {
+      VolumeAttacher attacher,
+      NodeMounts mounts,
+      Function<NodeExpandVolumeRequest, CompletableFuture<?>> expand) {
     this.attacher = attacher;
     this.mounts = mounts;
     this.expand = expand;
   }
 
-  /** The volume was staged with a device of its present size. */
-  void staged(VolumeId volume) {
-    attacher.find(volume).ifPresent(it -> sizes.putIfAbsent(volume, it.sizeBytes()));
-  }
-
-  void unstaged(VolumeId volume) {
-    sizes.remove(volume);
-  }
-
+  /** Growing a file system that fills its device changes nothing. */
   void step() throws IOException {
 
-    for (Map.Entry<VolumeId, List<MountEntry>> its :
-        mounts.byVolume(MountTable.read()).entrySet()) {
+    Map<VolumeId, List<MountEntry>> mounted = mounts.byVolume(MountTable.read());
+    filled.keySet().retainAll(mounted.keySet());
+    for (Map.Entry<VolumeId, List<MountEntry>> its : mounted.entrySet()) {
       VolumeId volume = its.getKey();
-      Optional<AttachedVolume> device = attacher.find(volume);
-      if (device.isEmpty()) {
-        continue;
-      }
-      long bytes = device.get().sizeBytes();
-      Long before = sizes.put(volume, bytes);
-      if (before != null && bytes > before) {
+      long bytes = attacher.find(volume).map(AttachedVolume::sizeBytes).orElse(0L);
+      if (bytes > filled.getOrDefault(volume, 0L)) {
         its.getValue().stream()
-            .filter(entry -> !mounts.isNode(volume, entry) && !entry.isReadOnly())
+            .filter(entry -> mounts.isWritableFileSystem(volume, entry))
             .findFirst()
-            .ifPresent(
-                entry ->
-                    expand.accept(
-                        NodeExpandVolumeRequest.newBuilder()
-                            .setVolumeId(volume.value())
-                            .setVolumePath(entry.mountPoint())
-                            .build()));
+            .ifPresent(entry -> grow(volume, entry, bytes));
       }
     }
+  }
+
+  private void grow(VolumeId volume, MountEntry entry, long bytes) {
+    if (busy.contains(volume)) {
+      return;
+    }
+    CompletableFuture<?> outcome =
+        expand.apply(
+            NodeExpandVolumeRequest.newBuilder()
+                .setVolumeId(volume.value())
+                .setVolumePath(entry.mountPoint())
+                .build());
+    busy.add(volume);
+    var _ =
+        outcome.whenComplete(
+            (_, failure) -> {
+              if (failure == null) {
+                filled.put(volume, bytes);
+                busy.remove(volume);
+              } else {
+                AFTER_FAILURE.execute(() -> busy.remove(volume));
+              }
+            });
   }
 }

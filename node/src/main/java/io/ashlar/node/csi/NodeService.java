@@ -31,6 +31,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.FileSystems;
+import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
 import io.ashlar.node.share.ServerMounts;
 import io.grpc.BindableService;
@@ -43,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -79,7 +81,6 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   private final RepairService repairs;
   private final ServerMounts serverMounts;
   private final FileSystemCheck fileSystemCheck;
-  private final FileSystemGrowth growth;
   private final Thread grower;
   private final Thread remounter;
   private volatile Optional<Supplier<NodeGetStorageHealthResponse>> storageHealth =
@@ -116,7 +117,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     this.fileSystemStats = new FileSystemStatsService(attacher, mounts);
     this.serverMounts = new ExportStaging(attacher, staging, measuring, monitor, tasks, failures);
     this.repairs = new RepairService(staging, tasks, failures);
-    this.growth = new FileSystemGrowth(attacher, mounts, this::queueExpansion);
+    FileSystemGrowth growth = new FileSystemGrowth(attacher, mounts, this::queueExpansion);
     this.grower =
         new PeriodicStep("file-system-growth", Duration.ofSeconds(2), growth::step).thread();
     SynchronousMounts synchronous =
@@ -133,14 +134,18 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     grower.start();
   }
 
-  private void queueExpansion(NodeExpandVolumeRequest request) {
-    var _ =
-        tasks.enqueue(
-            request.getVolumeId(),
-            request,
-            () ->
-                failures.expanding(
-                    Requests.existing(request.getVolumeId()), () -> measuring.expand(request)));
+  private CompletableFuture<?> queueExpansion(NodeExpandVolumeRequest request) {
+    VolumeId volume = Requests.existing(request.getVolumeId());
+    return tasks.enqueue(volume.value(), request, () -> expandIfMounted(volume, request));
+  }
+
+  /** An unstage may have overtaken the request, which is then no failure to report. */
+  private Object expandIfMounted(VolumeId volume, NodeExpandVolumeRequest request)
+      throws IOException {
+    if (MountTable.read().at(Path.of(request.getVolumePath())).isEmpty()) {
+      return NodeExpandVolumeResponse.getDefaultInstance();
+    }
+    return failures.expanding(volume, () -> measuring.expand(request));
   }
 
   /** Enables NodeGetStorageHealth. The source must not block. */
@@ -226,7 +231,6 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         observer,
         () -> {
           mounting(request.getVolumeId(), request.getSecretsMap(), () -> staging.stage(request));
-          growth.staged(Requests.existing(request.getVolumeId()));
           return NodeStageVolumeResponse.getDefaultInstance();
         });
   }
@@ -243,7 +247,6 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         observer,
         () -> {
           failures.unmounting(request.getVolumeId(), () -> staging.unstage(request));
-          Requests.volumeId(request.getVolumeId()).ifPresent(growth::unstaged);
           Requests.volumeId(request.getVolumeId()).ifPresent(monitor::changed);
           return NodeUnstageVolumeResponse.getDefaultInstance();
         });

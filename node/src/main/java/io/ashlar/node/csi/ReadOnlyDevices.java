@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
  * bind does not protect a device node.
  *
  * <p>The loop's node is {@code DIR/.read-only-HASH/DIR_NAME/VOLUME}. That path ends like the
- * volume's own node, so every release recognizes a bind of it as the volume's.
+ * volume's own node, so every release recognizes a bind of it as the volume's. Its source is {@code
+ * DIR/.read-only-HASH/VOLUME}.
  */
 final class ReadOnlyDevices {
   private static final String PREFIX = ".read-only-";
@@ -42,7 +43,10 @@ final class ReadOnlyDevices {
 
   /** Whether the bound loop device lies on the volume's present device. */
   boolean isCurrent(VolumeId volume, MountEntry entry) {
-    return ReadOnlyLoops.isOn(Path.of(entry.mountPoint()), device(volume));
+    Path folder =
+        deviceDir.resolve(Path.of(entry.rootPath()).getParent().getParent().getFileName());
+    return ReadOnlyLoops.isOn(
+        Path.of(entry.mountPoint()), sourceOf(nodeIn(folder, volume)), device(volume));
   }
 
   /** Replaces any that the target had before, and returns its node. */
@@ -50,30 +54,40 @@ final class ReadOnlyDevices {
     remove(volume, target);
     Path node = nodeIn(folder(volume, target), volume);
     Files.createDirectories(node.getParent());
-    ReadOnlyLoops.create(node, device(volume));
+    try {
+      ReadOnlyLoops.create(node, sourceOf(node), device(volume));
+    } catch (IOException failed) {
+      remove(node);
+      throw failed;
+    }
     return node;
   }
 
   void remove(VolumeId volume, Path target) throws IOException {
-    remove(nodeIn(folder(volume, target), volume), volume);
+    remove(nodeIn(folder(volume, target), volume));
   }
 
   /** An interrupted publish can leave one, which would keep the volume's device open. */
   void removeAll(VolumeId volume) throws IOException {
     for (Path node : nodes(volume)) {
-      remove(node, volume);
+      remove(node);
     }
   }
 
   /** Call after the volume's device has grown. */
   void grow(VolumeId volume) throws IOException {
     for (Path node : nodes(volume)) {
-      ReadOnlyLoops.grow(node, device(volume));
+      ReadOnlyLoops.grow(node, sourceOf(node), device(volume));
     }
   }
 
-  private void remove(Path node, VolumeId volume) throws IOException {
-    ReadOnlyLoops.release(node, device(volume));
+  private static Path sourceOf(Path node) {
+    return node.getParent().resolveSibling(node.getFileName());
+  }
+
+  private static void remove(Path node) throws IOException {
+    ReadOnlyLoops.release(node, sourceOf(node));
+    Files.deleteIfExists(sourceOf(node));
     Files.deleteIfExists(node);
     Files.deleteIfExists(node.getParent());
     Files.deleteIfExists(node.getParent().getParent());
@@ -86,7 +100,7 @@ final class ReadOnlyDevices {
         folders.forEach(folder -> nodes.add(nodeIn(folder, volume)));
       }
     }
-    nodes.removeIf(Files::notExists);
+    nodes.removeIf(node -> Files.notExists(node) && Files.notExists(sourceOf(node)));
     return nodes;
   }
 

@@ -179,6 +179,10 @@ public final class Ext4Tools {
     }
   }
 
+  boolean canGrow(Path device) throws IOException {
+    return superblock(device).canGrowTo(sizeBytes(device));
+  }
+
   /**
    * Stops at the growth limit. Beyond it resize2fs moves inode tables without a journal, which can
    * destroy files if it fails or is interrupted.

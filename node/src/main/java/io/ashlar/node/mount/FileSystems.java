@@ -99,7 +99,11 @@ public final class FileSystems {
   /** Grows a mounted file system to the size of its device; nothing to do is success. */
   public void grow(FileSystemKind kind, Path device, Path mountPoint) throws IOException {
     switch (kind) {
-      case EXT4 -> ChildProcess.require(limit, List.of("resize2fs", device.toString()));
+      case EXT4 -> {
+        if (ext4().canGrow(device)) {
+          ChildProcess.require(limit, List.of("resize2fs", device.toString()));
+        }
+      }
       case XFS -> XfsGrowth.grow(mountPoint, limit);
     }
   }

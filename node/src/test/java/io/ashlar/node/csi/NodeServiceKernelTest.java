@@ -59,6 +59,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -360,6 +361,22 @@ final class NodeServiceKernelTest {
     unpublish(reader);
     unpublish(target());
     assertThat(loop).doesNotExist();
+    unstage();
+  }
+
+  @Test
+  void aTargetOfAnEarlierBootDoesNotReleaseItsSuccessorsLoop() throws IOException {
+    Path old = target().resolveSibling("old");
+    node.nodeStageVolume(stage(block()));
+    ReadOnlyDevices devices = new ReadOnlyDevices(attacher.deviceDir());
+    Path stale = devices.create(new VolumeId(ID), old);
+    String loop = Path.of("/sys/dev/block/" + DeviceNodes.numberOf(stale)).toRealPath().toString();
+    ChildProcess.require(LIMIT, List.of("losetup", "-d", "/dev/" + Path.of(loop).getFileName()));
+    Path successor = devices.create(new VolumeId(ID), target());
+    DeviceNodes.ensureBlock(stale, DeviceNodes.numberOf(successor)); // the number is reused
+
+    devices.remove(new VolumeId(ID), old);
+    assertThat(Path.of("/sys/dev/block/" + DeviceNodes.numberOf(successor), "loop")).exists();
     unstage();
   }
 
@@ -697,6 +714,21 @@ final class NodeServiceKernelTest {
         () ->
             node.nodeGetVolumeStats(stats(ID, staging().toString())).getUsage(0).getTotal()
                 > 500 * MIB);
+    unstage();
+  }
+
+  @Test
+  void aFileSystemGrowsThatWasLeftBehindBeforeTheDaemonStarted() throws Exception {
+    attacher.create(ID, 320 * MIB);
+    node.nodeStageVolume(stage(withFlags("xfs")));
+    attacher.expand(ID, 640 * MIB);
+    var _ = attacher.resize(new VolumeId(ID));
+    NodeMounts mounts = new NodeMounts(attacher.deviceDir());
+    new FileSystemGrowth(
+            attacher, mounts, it -> CompletableFuture.completedFuture(node.nodeExpandVolume(it)))
+        .step();
+    assertThat(node.nodeGetVolumeStats(stats(ID, staging().toString())).getUsage(0).getTotal())
+        .isGreaterThan(500 * MIB);
     unstage();
   }
 

@@ -10,7 +10,8 @@ import java.util.List;
 
 /**
  * Read-only loop devices on top of a volume's device. A node names each. Loop numbers are reused,
- * so every operation first checks that the node's loop still lies on that device.
+ * so each loop is bound through a <i>source</i> of its own, a hard link to the device's node, and
+ * every operation first checks that the node's loop still has that source.
  */
 public final class ReadOnlyLoops {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -20,7 +21,8 @@ public final class ReadOnlyLoops {
   private ReadOnlyLoops() {}
 
   /** The node comes first, so that a crash leaves no loop device without one. */
-  public static void create(Path node, Path device) throws IOException {
+  public static void create(Path node, Path source, Path device) throws IOException {
+    Files.createLink(source, device.toRealPath());
     String sectorBytes = Files.readString(sysfs(device).resolve("queue/logical_block_size"));
     for (int attempt = 1; ; attempt++) {
       String loop = "loop" + DeviceNodes.freeLoop();
@@ -32,34 +34,47 @@ public final class ReadOnlyLoops {
               "--direct-io=on",
               "--sector-size=" + sectorBytes.strip(),
               "/dev/" + loop,
-              device.toString());
+              source.toString());
       ChildProcess.Result result = ChildProcess.run(TIMEOUT, command);
       if (result.isOk()) {
         String readAhead = Files.readString(sysfs(device).resolve("bdi/read_ahead_kb"));
         PageCache.tune(node, Integer.parseInt(readAhead.strip()) << 10, PageCache.DirtyLimit.LOOSE);
         return;
       }
-      boolean takenByAnother = !backingFile(node).isEmpty() && !isOn(node, device);
+      boolean takenByAnother = !backingFile(node).isEmpty() && !isBound(node, source);
       if (!takenByAnother || attempt == ATTEMPTS) {
         throw ChildProcess.failure(command, result);
       }
     }
   }
 
-  /** False also if the device's node was deleted, as it is when the device is replaced. */
-  public static boolean isOn(Path node, Path device) {
-    return backingFile(node).endsWith("/" + device.getFileName());
+  /** False also if the device was replaced since. */
+  public static boolean isOn(Path node, Path source, Path device) {
+    try {
+      return isBound(node, source)
+          && !backingFile(node).endsWith(DELETED)
+          && (Files.notExists(source) || Files.isSameFile(source, device));
+    } catch (IOException noDevice) {
+      return false;
+    }
   }
 
-  public static void grow(Path node, Path device) throws IOException {
-    if (isOn(node, device)) {
+  /** A loop that 0.8.0 has bound has no source, and lies on the device's own node. */
+  private static boolean isBound(Path node, Path source) {
+    String backing = backingFile(node).replace(DELETED, "");
+    Path folder = Files.exists(source) ? source.getParent() : source.getParent().getParent();
+    return backing.endsWith("/" + folder.getFileName() + "/" + source.getFileName());
+  }
+
+  public static void grow(Path node, Path source, Path device) throws IOException {
+    if (isOn(node, source, device)) {
       ChildProcess.require(TIMEOUT, List.of("losetup", "-c", inDev(node)));
     }
   }
 
   /** An open loop device is released with its last close. */
-  public static void release(Path node, Path device) throws IOException {
-    if (isOn(node, device) || backingFile(node).endsWith("/" + device.getFileName() + DELETED)) {
+  public static void release(Path node, Path source) throws IOException {
+    if (isBound(node, source)) {
       PageCache.reset(node);
       ChildProcess.require(TIMEOUT, List.of("losetup", "-d", inDev(node)));
     }

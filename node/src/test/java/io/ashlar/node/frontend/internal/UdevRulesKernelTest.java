@@ -65,7 +65,11 @@ final class UdevRulesKernelTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"fuse/ashlar@vol-1@1", "plugins/kubernetes.io/csi/volumeDevices/pv/dev/pod"})
+      strings = {
+        "fuse/ashlar@vol-1@1",
+        "ashlar/.read-only-0a/vol-1",
+        "plugins/kubernetes.io/csi/volumeDevices/pv/dev/pod"
+      })
   void volumesAreNotProbed(String backingFile) throws IOException {
     assertThat(properties(backingFile))
         .contains("DEVTYPE=disk")
