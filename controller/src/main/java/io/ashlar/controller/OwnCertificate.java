@@ -2,6 +2,7 @@ package io.ashlar.controller;
 
 import io.ashlar.controller.internal.trust.Authorities;
 import io.ashlar.controller.tls.CertificateAuthority;
+import io.ashlar.net.Bugs;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsIdentity;
 import io.ashlar.tls.TlsNames;
@@ -38,7 +39,10 @@ final class OwnCertificate implements AutoCloseable {
     this.tls = new Tls(identity());
     var _ =
         timer.scheduleWithFixedDelay(
-            this::renewIfDue, look.toMillis(), look.toMillis(), TimeUnit.MILLISECONDS);
+            Bugs.repeatable(this::renewIfDue),
+            look.toMillis(),
+            look.toMillis(),
+            TimeUnit.MILLISECONDS);
   }
 
   synchronized void use(Authorities next) {

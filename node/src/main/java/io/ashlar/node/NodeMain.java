@@ -36,15 +36,7 @@ public final class NodeMain {
       Tls.prepare(); // before the options are read, which takes as long
     }
     GrpcLog.install();
-    Thread main = Thread.currentThread();
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          Bugs.haltIfOutOfMemory(thread.getName(), failure);
-          LOG.error("event=thread_failed thread={}", thread.getName(), failure);
-          if (thread.equals(main)) {
-            System.exit(1); // the other threads would keep the state directory locked
-          }
-        });
+    Bugs.haltOnUncaughtErrors();
     int code = run(args);
     if (code != 0) {
       System.exit(code);

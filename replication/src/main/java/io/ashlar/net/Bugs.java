@@ -48,6 +48,37 @@ public final class Bugs {
     }
   }
 
+  /**
+   * Makes a daemon end when any thread dies of an {@link Error}: it would otherwise linger without
+   * that thread. A stack overflow harms only its own request, which a client may have crafted.
+   */
+  public static void haltOnUncaughtErrors() {
+    Thread main = Thread.currentThread();
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, failure) -> {
+          haltIfOutOfMemory(thread.getName(), failure);
+          if (failure instanceof Error && !(failure instanceof StackOverflowError)) {
+            halt(thread.getName(), failure);
+          }
+          LOG.error("event=thread_failed thread={}", thread.getName(), failure);
+          if (thread.equals(main)) {
+            System.exit(1); // the other threads would keep the state directory locked
+          }
+        });
+  }
+
+  /** For a scheduled executor, which would end the repetitions at a failure, and tell nobody. */
+  public static Runnable repeatable(Runnable task) {
+    return () -> {
+      try {
+        task.run();
+      } catch (RuntimeException | Error failure) {
+        Thread thread = Thread.currentThread();
+        thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+      }
+    };
+  }
+
   /** Netty would only log what a task throws, and go on with a machine that is half changed. */
   static Runnable guarded(String where, Runnable task) {
     return () -> {

@@ -3,19 +3,38 @@ package io.ashlar.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class BugsTest {
   /** Reports a failure without exhausting any memory. */
-  public static void main(String[] args) {
-    Error cause = args[0].equals("memory") ? new OutOfMemoryError("direct buffers") : new Error();
-    Bugs.haltIfOutOfMemory("test", new CompletionException(cause));
+  public static void main(String[] args) throws Exception {
+    Bugs.haltOnUncaughtErrors();
+    switch (args[0]) {
+      case "memory" ->
+          Bugs.haltIfOutOfMemory("test", new CompletionException(new OutOfMemoryError("direct")));
+      case "other" -> Bugs.haltIfOutOfMemory("test", new CompletionException(new Error()));
+      case "thread" -> Thread.ofVirtual().start(throwing(new NoClassDefFoundError())).join();
+      case "stack" -> Thread.ofVirtual().start(throwing(new StackOverflowError())).join();
+      default -> {
+        try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+          timer.submit(Bugs.repeatable(throwing(new NoClassDefFoundError()))).get();
+        }
+      }
+    }
+  }
+
+  private static Runnable throwing(Error error) {
+    return () -> {
+      throw error;
+    };
   }
 
   @ParameterizedTest
-  @CsvSource({"memory, 70", "other, 0"})
-  void onlyALackOfMemoryEndsTheProcess(String cause, int exitCode) throws Exception {
+  @CsvSource({"memory, 70", "other, 0", "thread, 70", "stack, 0", "timer, 70"})
+  void aLackOfMemoryOrAnUncaughtErrorEndsTheProcess(String cause, int exitCode) throws Exception {
     Process process =
         new ProcessBuilder(
                 System.getProperty("java.home") + "/bin/java",

@@ -4,6 +4,7 @@ import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Events.Notice;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.net.Bugs;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.ObjectReference;
@@ -52,7 +53,7 @@ final class KubernetesEvents implements Events.Sink, AutoCloseable {
   KubernetesEvents(KubernetesClient client, Bindings bindings) {
     this.client = client;
     this.bindings = bindings;
-    var _ = timer.scheduleWithFixedDelay(this::flush, 1, 1, TimeUnit.SECONDS);
+    var _ = timer.scheduleWithFixedDelay(Bugs.repeatable(this::flush), 1, 1, TimeUnit.SECONDS);
   }
 
   @Override

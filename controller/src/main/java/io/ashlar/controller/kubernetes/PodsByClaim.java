@@ -1,6 +1,7 @@
 package io.ashlar.controller.kubernetes;
 
 import io.ashlar.controller.orchestrator.ClaimUsers;
+import io.ashlar.net.Bugs;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -31,7 +32,7 @@ public final class PodsByClaim implements ClaimUsers, AutoCloseable {
 
   public PodsByClaim(KubernetesClient client) {
     this.client = client;
-    var _ = timer.scheduleWithFixedDelay(this::stopIfIdle, 1, 1, TimeUnit.MINUTES);
+    var _ = timer.scheduleWithFixedDelay(Bugs.repeatable(this::stopIfIdle), 1, 1, TimeUnit.MINUTES);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.control.v1.StoreAge;
 import io.ashlar.control.v1.VolumesGrpc;
+import io.ashlar.net.Bugs;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -79,7 +80,9 @@ final class ControllerConnection implements AutoCloseable {
   }
 
   ControllerConnection start() {
-    var _ = heart.scheduleWithFixedDelay(this::beat, 0, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+    var _ =
+        heart.scheduleWithFixedDelay(
+            Bugs.repeatable(this::beat), 0, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
     return this;
   }
 

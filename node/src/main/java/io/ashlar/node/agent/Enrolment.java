@@ -10,6 +10,7 @@ import io.ashlar.control.v1.TrustUpdate;
 import io.ashlar.guard.RareLog;
 import io.ashlar.internal.text.TextFiles;
 import io.ashlar.model.NodeId;
+import io.ashlar.net.Bugs;
 import io.ashlar.node.trust.internal.NodeTrust;
 import io.ashlar.node.trust.internal.PrivateFiles;
 import io.ashlar.tls.Pem;
@@ -101,7 +102,8 @@ public final class Enrolment implements AutoCloseable, HeartbeatListener {
     this.tls = new Tls(known.isPresent() ? known.get() : firstIdentity());
     use(tls.identity());
     var _ =
-        timer.scheduleWithFixedDelay(this::check, 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(
+            Bugs.repeatable(this::check), 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
   }
 
   public Tls tls() {

@@ -3,6 +3,7 @@ package io.ashlar.node.gateway;
 import io.ashlar.control.v1.ShareClient;
 import io.ashlar.control.v1.ShareView;
 import io.ashlar.model.VolumeId;
+import io.ashlar.net.Bugs;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.ShareLayout;
 import io.ashlar.sys.NetworkNamespace;
@@ -64,7 +65,9 @@ final class Ganesha {
     this.share = share;
     this.files = files;
     this.journal = new JournalCommitter(ShareLayout.export(mountPoint).getParent());
-    var _ = thread.scheduleWithFixedDelay(this::supervise, 0, 200, TimeUnit.MILLISECONDS);
+    var _ =
+        thread.scheduleWithFixedDelay(
+            Bugs.repeatable(this::supervise), 0, 200, TimeUnit.MILLISECONDS);
   }
 
   boolean isServing() {

@@ -4,6 +4,7 @@ import io.ashlar.control.HostPort;
 import io.ashlar.control.internal.network.ListenAddress;
 import io.ashlar.guard.RareLog;
 import io.ashlar.model.NodeId;
+import io.ashlar.net.Bugs;
 import io.ashlar.node.disk.Remedies;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -75,6 +76,7 @@ public final class GatewayMain implements Callable<Integer> {
   private GatewayMain() {}
 
   public static void main(String[] arguments) {
+    Bugs.haltOnUncaughtErrors();
     System.exit(
         new CommandLine(new GatewayMain())
             .registerConverter(NodeId.class, NodeId::new)

@@ -1,6 +1,7 @@
 package io.ashlar.node.internal.adoption;
 
 import io.ashlar.guard.RareLog;
+import io.ashlar.net.Bugs;
 import io.ashlar.node.pool.DiskChanges;
 import io.ashlar.node.pool.internal.AttachedClaim;
 import io.ashlar.node.pool.internal.DeclaredDisks;
@@ -66,7 +67,8 @@ public final class DiskWatcher implements AutoCloseable {
 
   public void start() {
     var _ =
-        thread.scheduleWithFixedDelay(this::look, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(
+            Bugs.repeatable(this::look), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void look() {

@@ -10,6 +10,7 @@ import io.ashlar.internal.network.LocalAddress;
 import io.ashlar.internal.network.NetworkSelector;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
+import io.ashlar.net.Bugs;
 import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.gateway.GatewayFiles;
 import java.io.IOException;
@@ -94,7 +95,10 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
     LOG.info("event=replication_listening address={}", listening);
     var _ =
         thread.scheduleWithFixedDelay(
-            () -> round(server, advertise), 0, ROUND.toMillis(), TimeUnit.MILLISECONDS);
+            Bugs.repeatable(() -> round(server, advertise)),
+            0,
+            ROUND.toMillis(),
+            TimeUnit.MILLISECONDS);
   }
 
   private void round(Server server, Consumer<HostPort> advertise) {
