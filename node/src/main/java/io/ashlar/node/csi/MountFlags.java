@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Selects among a StorageClass's mount options. One class serves shared and local claims, and
@@ -105,7 +104,7 @@ final class MountFlags {
     List<String> selected = new ArrayList<>();
     for (String flag : flags) {
       String kept =
-          Stream.of(flag.split(",(?=(?:[^\"]*\"[^\"]*\")*[^\"]*$)"))
+          options(flag).stream()
               .filter(option -> byName.test(option.split("=", 2)[0]))
               .collect(Collectors.joining(","));
       if (!kept.isEmpty()) {
@@ -113,5 +112,22 @@ final class MountFlags {
       }
     }
     return selected;
+  }
+
+  private static List<String> options(String flag) {
+    List<String> options = new ArrayList<>();
+    boolean quoted = false;
+    int start = 0;
+    for (int at = 0; at < flag.length(); at++) {
+      quoted ^= flag.charAt(at) == '"';
+      if (flag.charAt(at) == ',' && !quoted) {
+        options.add(flag.substring(start, at));
+        start = at + 1;
+      }
+    }
+    if (start < flag.length()) {
+      options.add(flag.substring(start));
+    }
+    return options;
   }
 }

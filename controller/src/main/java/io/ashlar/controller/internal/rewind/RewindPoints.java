@@ -240,7 +240,10 @@ public final class RewindPoints {
             .replaceFirst(" ", "T")
             .replace(" ", "");
     try {
-      return Optional.of(OffsetDateTime.parse(iso).toInstant());
+      // A signed year can have nine digits, which overflow as milliseconds.
+      return Optional.of(OffsetDateTime.parse(iso))
+          .filter(it -> it.getYear() >= 0 && it.getYear() <= 9999)
+          .map(OffsetDateTime::toInstant);
     } catch (DateTimeParseException invalid) {
       return Optional.empty();
     }

@@ -37,6 +37,12 @@ final class RewindPointsTest {
   }
 
   @Test
+  void aYearHasFourDigits() {
+    assertThat(RewindPoints.time("-999999999-01-01T00:00Z", NOW)).isEmpty();
+    assertThat(RewindPoints.time("+999999999-01-01T00:00Z", NOW)).isEmpty();
+  }
+
+  @Test
   void aTimeNeedsItsZone() {
     for (String text :
         List.of("2026-03-01T10:30:00Z", "2026-03-01 10:30 UTC", "2026-03-01 11:30:00 +01:00")) {
