@@ -29,6 +29,7 @@ components:
         node: {type: string}
         sampledNanos: {type: integer, description: "The node's monotonic clock."}
         errors: {type: integer}
+        limitNanos: {type: integer, description: "Sum of the waits for the volume's IOPS and bandwidth limits, which the latencies leave out."}
         read: {$ref: "#/components/schemas/IoTotals"}
         write: {$ref: "#/components/schemas/IoTotals"}
         flush: {$ref: "#/components/schemas/IoTotals"}

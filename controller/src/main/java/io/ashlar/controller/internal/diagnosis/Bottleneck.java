@@ -68,7 +68,14 @@ final class Bottleneck {
   }
 
   private static Optional<Diagnosis> at(Replica replica, Measurement seen) {
-    if (replica.linkNanos() >= Math.max(LINK_NANOS_MIN, replica.storeNanos())) {
+    Optional<Diagnosis> atDisk =
+        replica.disks().stream()
+            .max(Comparator.comparingLong(Bottleneck::busyNanos))
+            .filter(it -> 2 * busyNanos(it) > seen.windowNanos())
+            .map(it -> atDisk(replica, it, seen));
+    // A neighbour's requests also delay the round trips to the node whose disk they keep busy.
+    boolean crowded = atDisk.filter(it -> it.bottleneck().equals("neighbour")).isPresent();
+    if (replica.linkNanos() >= Math.max(LINK_NANOS_MIN, (crowded ? 4 : 1) * replica.storeNanos())) {
       return Optional.of(
           found(
               "link",
@@ -76,10 +83,7 @@ final class Bottleneck {
                   .formatted(replica.node(), millis(replica.linkNanos())),
               seen));
     }
-    return replica.disks().stream()
-        .max(Comparator.comparingLong(Bottleneck::busyNanos))
-        .filter(it -> 2 * busyNanos(it) > seen.windowNanos())
-        .map(it -> atDisk(replica, it, seen));
+    return atDisk;
   }
 
   private static long busyNanos(Device disk) {

@@ -2,9 +2,12 @@ package io.ashlar.controller.internal.diagnosis;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.controller.internal.ports.FileSystemUse;
+import io.ashlar.model.IoLimits;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Where a volume's requests spend their time; diagnosis.yaml describes the fields. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -12,6 +15,21 @@ public record Diagnosis(
     String bottleneck, String summary, Measurement measurement, FileSystemUse fileSystemUse) {
   Diagnosis(String bottleneck, String summary, Measurement measurement) {
     this(bottleneck, summary, measurement, null);
+  }
+
+  /** Names the limits that are the bottleneck, as the labels that set them. */
+  Diagnosis with(IoLimits limits) {
+    if (!bottleneck.equals("limit") || limits.rates().isEmpty()) {
+      return this;
+    }
+    String labels =
+        new TreeMap<>(limits.rates())
+            .entrySet().stream().map(Object::toString).collect(Collectors.joining(", "));
+    return new Diagnosis(
+        bottleneck,
+        "%s It has %s, from its claim's labels or its class.".formatted(summary, labels),
+        measurement,
+        fileSystemUse);
   }
 
   /** A full file system fails the application's writes before they reach the volume. */

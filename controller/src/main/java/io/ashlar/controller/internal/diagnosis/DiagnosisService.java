@@ -11,6 +11,7 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.internal.network.LinkGraph;
 import io.ashlar.model.Attachment;
+import io.ashlar.model.IoLimits;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
@@ -74,7 +75,8 @@ public record DiagnosisService(
     Diagnosis found =
         hungDisk(volume, seen)
             .or(() -> obstacle(volume, node, window, seen))
-            .orElseGet(() -> Bottleneck.of(seen, window.loops(volume), faultyLink(node, volume)));
+            .orElseGet(() -> Bottleneck.of(seen, window.loops(volume), faultyLink(node, volume)))
+            .with(IoLimits.of(volume.spec().settings()));
     return stats.fileSystemOf(volume).map(found::with).orElse(found);
   }
 

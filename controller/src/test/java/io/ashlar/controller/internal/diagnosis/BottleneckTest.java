@@ -7,7 +7,9 @@ import io.ashlar.controller.internal.diagnosis.Diagnosis.Device;
 import io.ashlar.controller.internal.diagnosis.Diagnosis.Measurement;
 import io.ashlar.controller.internal.diagnosis.Diagnosis.Replica;
 import io.ashlar.controller.internal.ports.FileSystemUse;
+import io.ashlar.model.IoLimits;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +26,7 @@ final class BottleneckTest {
     "disk,        0,  0,  1, 19, 19,  100, false",
     "disk,        0,  0,  1, 19, 19,  900, true",
     "neighbour,   0,  0,  1, 19, 19,  900, false",
+    "neighbour,   0,  0, 12,  8, 19,  900, false",
     "neighbour,   0, 18,  0,  2,  1,    0, false",
     "background,  0,  0,  1, 19, 19, 9000, true",
     "none,        0,  0,  0, 20,  1, 9000, false"
@@ -76,6 +79,15 @@ final class BottleneckTest {
     assertThat(found.bottleneck()).isEqualTo(expected);
     assertThat(found.summary()).contains(text);
     assertThat(Bottleneck.of(fast(0), loads, Optional.empty()).bottleneck()).isEqualTo("idle");
+  }
+
+  @Test
+  void aLimitIsNamedWithItsLabelAndValue() {
+    Measurement seen =
+        new Measurement(2000 * MILLI, 100, 0, 20 * MILLI, 18 * MILLI, 0, 0, 0, List.of());
+    IoLimits limits = IoLimits.of(Map.of("ashlar.io/iops-limit", "50"));
+    assertThat(Bottleneck.of(seen).with(limits).summary()).contains("ashlar.io/iops-limit=50");
+    assertThat(Bottleneck.of(fast(100)).with(limits).summary()).doesNotContain("iops-limit");
   }
 
   private static Measurement fast(long requests) {

@@ -7,9 +7,20 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A volume's I/O between two samples of its counters. Pure. */
+/**
+ * A volume's I/O between two samples of its counters. Pure.
+ *
+ * @param limitMillis the mean wait for the volume's limits, which comes on top of the latencies
+ */
 public record IoRates(
-    String id, String volume, String node, Rate read, Rate write, Rate flush, long errors) {
+    String id,
+    String volume,
+    String node,
+    Rate read,
+    Rate write,
+    Rate flush,
+    long errors,
+    double limitMillis) {
   /** The latency is the mean. */
   public record Rate(double iops, long bytesPerSecond, double latencyMillis) {
     private static Rate between(IoTotals before, IoTotals after, double seconds) {
@@ -57,6 +68,17 @@ public record IoRates(
         Rate.between(before.read(), after.read(), seconds),
         Rate.between(before.write(), after.write(), seconds),
         Rate.between(before.flush(), after.flush(), seconds),
-        after.errors() - before.errors());
+        after.errors() - before.errors(),
+        limitMillis(before, after));
+  }
+
+  private static double limitMillis(IoSample before, IoSample after) {
+    long requests = requests(after) - requests(before);
+    long nanos = after.limitNanos().orElse(0L) - before.limitNanos().orElse(0L);
+    return requests == 0 ? 0 : Math.max(0, nanos) / 1e6 / requests;
+  }
+
+  private static long requests(IoSample sample) {
+    return sample.read().ops() + sample.write().ops() + sample.flush().ops();
   }
 }

@@ -18,7 +18,8 @@ public final class IoRatesView implements View<IoRates> {
         "WRITE/s",
         "WRITE LAT",
         "FLUSH LAT",
-        "ERRORS");
+        "ERRORS",
+        "LIMIT WAIT");
   }
 
   @Override
@@ -31,10 +32,15 @@ public final class IoRatesView implements View<IoRates> {
     }
     cells.add(latency(rates.flush()));
     cells.add(Long.toString(rates.errors()));
+    cells.add(rates.limitMillis() == 0 ? "-" : millis(rates.limitMillis()));
     return cells;
   }
 
   private static String latency(IoRates.Rate rate) {
-    return rate.iops() == 0 ? "-" : String.format(Locale.ROOT, "%.2f ms", rate.latencyMillis());
+    return rate.iops() == 0 ? "-" : millis(rate.latencyMillis());
+  }
+
+  private static String millis(double millis) {
+    return String.format(Locale.ROOT, "%.2f ms", millis);
   }
 }

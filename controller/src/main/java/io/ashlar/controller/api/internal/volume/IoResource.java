@@ -3,6 +3,7 @@ package io.ashlar.controller.api.internal.volume;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.control.v1.IoTotals;
 import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.control.v1.VolumeTiming;
 import io.ashlar.controller.api.internal.ApiServices;
 import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.Json;
@@ -48,6 +49,7 @@ public record IoResource(ApiServices context) implements Resource {
       String node,
       long sampledNanos,
       long errors,
+      long limitNanos,
       Totals read,
       Totals write,
       Totals flush) {}
@@ -91,6 +93,10 @@ public record IoResource(ApiServices context) implements Resource {
                     node(volume).orElseThrow().value(),
                     stats.getSampledNanos(),
                     io.getErrors(),
+                    stats
+                        .getVolumeTimingsOrDefault(
+                            volume.id().value(), VolumeTiming.getDefaultInstance())
+                        .getLimitNanos(),
                     new Totals(io.getRead()),
                     new Totals(io.getWrite()),
                     new Totals(io.getFlush())));

@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Shows live IOPS, throughput and latency of attached volumes.",
-      "Latency is the mean inside the node daemon, including replication."
+      "Latency is the mean inside the node daemon, including replication. LIMIT WAIT is the further"
+          + " wait for an IOPS or bandwidth limit."
     })
 public final class TopCommand extends Verb {
   /** The values of {@code --sort}. */
