@@ -37,7 +37,7 @@ groups:
         expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="OutOfSpace"})
         labels: {severity: critical}
         annotations:
-          summary: Writes fail for lack of space
+          summary: Writes wait for space
           description: >-
             A pool with a replica of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             is full.

@@ -63,6 +63,15 @@ final class PlacementTest {
   }
 
   @Test
+  void aPoolInMemoryTakesNoReplica() {
+    NodeRecord record = node("tmpfs", "", 90, 0).node().record();
+    NodeStatus inMemory =
+        new NodeStatus(record, true, Map.of(), false, Set.of(), Set.of("default"), false);
+    List<Candidate> nodes = List.of(new Candidate(inMemory, 0, 0), node("disk", "", 40, 30));
+    assertThat(names(placement.plan(copies(1), nodes))).containsExactly("disk");
+  }
+
+  @Test
   void anEmptyNodeDoesNotGetEveryRebuild() {
     Candidate empty = node("empty", "", 90, 0);
     Candidate used = node("used", "", 60, 30);

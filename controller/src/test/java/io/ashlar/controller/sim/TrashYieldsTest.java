@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DiskClass;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,20 @@ final class TrashYieldsTest {
     run.timeline.runUntilCalm();
     assertThat(world.record("db")).isEmpty();
     assertThat(world.counters).containsEntry("VolumeDestroyed", 1L);
+  }
+
+  @Test
+  void aNearlyFullPoolRefusesASnapshotButNotABackup() {
+    site.addTarget();
+    VolumeId volume = claim("db", SimClient.AUTO, 80 * GIB).volume.id;
+    site.call(() -> site.client().snapshot(volume, "early"));
+    nodes.forEach(it -> it.addDisk(DiskClass.DEFAULT, -17 * GIB));
+    settle();
+    assertThat(site.refusal(() -> site.client().snapshot(volume, "late")))
+        .get()
+        .asString()
+        .contains("nearly full");
+    assertThat(site.backUp(volume).good()).isTrue();
   }
 
   @Test

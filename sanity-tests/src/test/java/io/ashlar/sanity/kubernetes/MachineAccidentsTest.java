@@ -2,13 +2,14 @@ package io.ashlar.sanity.kubernetes;
 
 import static io.ashlar.sanity.internal.fixture.Checkout.run;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.sanity.cluster.Beside;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -91,13 +92,14 @@ final class MachineAccidentsTest extends AccidentScenario {
       ashlar("node", "cordon", other); // or the filler's replica would go to a larger pool
     }
     startFiller(node);
-    assertThatThrownBy(() -> fill(2500)).hasMessageContaining("No space left");
+    FutureTask<Void> waiting = Beside.begin(() -> fill(2500));
+    await("status reports waiting writes", () -> status().contains("OutOfSpace"));
     await("status names the pool", () -> status().matches("(?is).*" + node + "[^\n]* full.*"));
 
     terminal.run(page.next("node list"));
     terminal.run(page.next("disk add"));
     terminal.run(page.next("snapshot list"));
-    await("the filler writes again", () -> !fill(100).isEmpty());
+    waiting.get();
     assertShopHas(1003);
   }
 
