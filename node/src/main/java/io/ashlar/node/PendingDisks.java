@@ -46,7 +46,7 @@ final class PendingDisks {
             MapCacheSize.Memory.ofThisProcess().heapBytes(),
             node.config.disks().store().mapCacheBytes(),
             node.clock,
-            node.level::current);
+            node.level::forDisks);
     this.opening = node.stateDir.cluster().map(id -> Opening.begin("disk-opening", () -> open(id)));
   }
 
@@ -59,6 +59,7 @@ final class PendingDisks {
       return opening.get().result();
     }
     String id = awaitClusterId(controller);
+    node.level.registeredAt(controller.newDiskLevel());
     // If the disks refuse this id, the next start must be free to learn another one.
     boolean disputed = !diskClusterId.isEmpty() && !diskClusterId.equals(id);
     if (!disputed) {

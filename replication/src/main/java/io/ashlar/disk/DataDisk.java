@@ -39,6 +39,7 @@ public final class DataDisk implements AutoCloseable {
   private final int segmentBytes;
   private final PayloadPool pool;
   private boolean handedOn;
+  private boolean partitions;
   private NodeBudget node = NodeBudget.NONE;
 
   private DataDisk(Path path, FileDisk disk, int segmentBytes, PayloadPool pool) {
@@ -69,6 +70,18 @@ public final class DataDisk implements AutoCloseable {
     disk.configure(access);
   }
 
+  /** Makes formatting create a GPT with one partition, which every partitioning tool respects. */
+  public void partitionWhenFormatting() {
+    partitions = true;
+  }
+
+  private boolean needsPartition() {
+    return partitions
+        && !disk.isPartitioned()
+        && disk.sizeBytes() - 2L * PoolPartition.MARGIN_BYTES
+            >= StoreFormat.diskBytesMin(segmentBytes);
+  }
+
   public long sizeBytes() {
     return disk.sizeBytes();
   }
@@ -90,6 +103,9 @@ public final class DataDisk implements AutoCloseable {
   public void formatAnew(DiskIdentity identity) throws IOException {
     judged(
         () -> {
+          if (needsPartition()) {
+            disk.partition();
+          }
           StoreFormat.formatAnew(disk, pool, identity, segmentBytes);
           return identity;
         });
@@ -122,13 +138,16 @@ public final class DataDisk implements AutoCloseable {
       throws IOException {
     return judged(
         () -> {
-          DiskIdentity identity = StoreFormat.formatIfBlank(disk, pool, wanted, segmentBytes);
-          if (disk.isBlockDevice()) {
-            sign(identity);
+          if (needsPartition() && StoreFormat.usable(disk, pool, wanted, segmentBytes).isEmpty()) {
+            disk.partition();
           }
+          DiskIdentity identity = StoreFormat.formatIfBlank(disk, pool, wanted, segmentBytes);
           long begun = System.nanoTime();
           LogStore store = openFormatted(options, memory, timers);
           handedOn = true;
+          if (disk.isBlockDevice()) { // only now: the end of a truncated disk holds data
+            sign(identity);
+          }
           node = options.node();
           LOG.info(
               "event=disk_opened disk={} path={} millis={} {}",
@@ -169,7 +188,8 @@ public final class DataDisk implements AutoCloseable {
   /** The store does not need the signature, and judges a failing disk by its own I/O. */
   private void sign(DiskIdentity identity) {
     try {
-      if (InUseSignature.ensure(disk, pool, identity.diskId())) {
+      boolean signed = InUseSignature.ensure(disk, pool, identity.diskId());
+      if (disk.ensureTable(identity.diskId()) || signed) {
         // lsblk shows what udev knows, and udev probes again when a writable descriptor closes.
         FileChannel.open(path, StandardOpenOption.WRITE).close();
       }

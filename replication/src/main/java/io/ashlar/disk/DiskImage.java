@@ -21,12 +21,14 @@ public final class DiskImage implements Disk {
 
   private final Path path;
   private final FileChannel file;
+  private final int marginBytes;
   private final long sizeBytes;
 
   private DiskImage(Path path, FileChannel file) throws IOException {
     this.path = path;
     this.file = file;
-    this.sizeBytes = file.size();
+    this.marginBytes = PoolPartition.marginOf(this::readRaw, file.size());
+    this.sizeBytes = file.size() - 2L * marginBytes;
   }
 
   /**
@@ -38,6 +40,13 @@ public final class DiskImage implements Disk {
       throws IOException {
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
       return DiskInspection.inspect(new DiskImage(path, file), pool, data, out);
+    }
+  }
+
+  /** Whether its store lies in a partition of its own making. */
+  public static boolean isPartitioned(Path path) throws IOException {
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
+      return new DiskImage(path, file).marginBytes > 0;
     }
   }
 
@@ -97,6 +106,10 @@ public final class DiskImage implements Disk {
 
   @Override
   public void readNow(long offsetBytes, ByteBuffer into) throws IOException {
+    readRaw(marginBytes + offsetBytes, into);
+  }
+
+  private void readRaw(long offsetBytes, ByteBuffer into) throws IOException {
     long at = offsetBytes;
     while (into.hasRemaining()) {
       int count = file.read(into, at);

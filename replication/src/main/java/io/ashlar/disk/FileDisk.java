@@ -79,6 +79,11 @@ public final class FileDisk implements Disk {
   private final Path path;
   private final int fd;
   private final boolean device;
+  private final RawDevice raw;
+
+  /** Added to every offset: what lies before the store's partition, if it has one. */
+  private volatile int marginBytes;
+
   private volatile long sizeBytes;
   private final Executor loop;
   private final Readiness readiness;
@@ -109,12 +114,15 @@ public final class FileDisk implements Disk {
       long sizeBytes,
       int threads,
       Executor loop,
-      Readiness readiness) {
+      Readiness readiness)
+      throws IOException {
+    this.raw = new RawDevice(opened.fd, path);
+    this.marginBytes = PoolPartition.marginOf(raw, sizeBytes);
     this.path = path;
     this.fd = opened.fd;
     this.direct = opened.direct;
     this.device = device;
-    this.sizeBytes = sizeBytes;
+    this.sizeBytes = sizeBytes - 2L * marginBytes;
     this.loop = loop;
     this.readiness = readiness;
     replayThreads.allowCoreThreadTimeOut(true);
@@ -319,6 +327,27 @@ public final class FileDisk implements Disk {
     return device;
   }
 
+  boolean isPartitioned() {
+    return marginBytes > 0;
+  }
+
+  /** Discards the content, and leaves a blank partition. Blocking; before any other use. */
+  void partition() throws IOException {
+    PoolPartition.create(raw, sizeBytes);
+    marginBytes = PoolPartition.MARGIN_BYTES;
+    sizeBytes -= 2L * marginBytes;
+  }
+
+  /** See {@link PoolPartition#ensureTable}. Blocking. */
+  boolean ensureTable(long diskId) throws IOException {
+    return device && isPartitioned() && raw.ensureTable(diskId);
+  }
+
+  /** What the file or device offers now, which may exceed {@link #sizeBytes}. Blocking. */
+  long presentBytes() throws IOException {
+    return size(fd, path, device) - 2L * marginBytes;
+  }
+
   /** Determines the usable size of a file or device. May block. */
   interface SizeProbe {
     long usableBytes(int fd, boolean device);
@@ -398,9 +427,9 @@ public final class FileDisk implements Disk {
       Operation operation, long offset, ByteBuffer[] parts, Runnable inspection, Callback done) {
     check(!closed, "%s is closed", path);
     if (offloaded.isPresent()) {
-      offloaded.get().transfer(operation, offset, parts, inspection, done);
+      offloaded.get().transfer(operation, marginBytes + offset, parts, inspection, done);
     } else {
-      transferHere(operation, offset, parts, done);
+      transferHere(operation, marginBytes + offset, parts, done);
     }
   }
 
@@ -462,7 +491,7 @@ public final class FileDisk implements Disk {
   @Override
   public void readNow(long offsetBytes, ByteBuffer into) throws IOException {
     checkAligned(offsetBytes, into);
-    refuse("read", FileDescriptorIo.read(fd, into, offsetBytes));
+    raw.read(marginBytes + offsetBytes, into);
   }
 
   @Override
@@ -475,7 +504,8 @@ public final class FileDisk implements Disk {
       check(!closed, "%s is closed", path);
       replayThreads.execute(
           () -> {
-            outcomes[index] = FileDescriptorIo.read(fd, into[index], offsetsBytes[index]);
+            outcomes[index] =
+                FileDescriptorIo.read(fd, into[index], marginBytes + offsetsBytes[index]);
             outstanding.countDown();
           });
     }
@@ -492,19 +522,19 @@ public final class FileDisk implements Disk {
   @Override
   public void writeNow(long offsetBytes, ByteBuffer from) throws IOException {
     checkAligned(offsetBytes, from);
-    refuse("write", FileDescriptorIo.write(fd, from, offsetBytes));
+    raw.write(marginBytes + offsetBytes, from);
   }
 
   @Override
   public void syncNow() throws IOException {
-    refuse("sync", FileDescriptorIo.fdatasync(fd));
+    raw.sync();
   }
 
   /** Devices only: a file stays allocated, so that a write never fails for the host's space. */
   @Override
   public void discard(long offsetBytes, long lengthBytes) {
     if (device) {
-      submit(() -> FileDescriptorIo.discardDevice(fd, offsetBytes, lengthBytes));
+      submit(() -> FileDescriptorIo.discardDevice(fd, marginBytes + offsetBytes, lengthBytes));
     }
   }
 
@@ -512,7 +542,7 @@ public final class FileDisk implements Disk {
   public void discard(long offsetBytes, long lengthBytes, Callback done) {
     submit(
         () -> {
-          int errno = discardNow(offsetBytes, lengthBytes);
+          int errno = discardNow(marginBytes + offsetBytes, lengthBytes);
           if (errno != 0) {
             LOG.info("event=disk_discard_refused path={} errno={}", path, errno);
           }
@@ -593,12 +623,6 @@ public final class FileDisk implements Disk {
       }
     } catch (InterruptedException e) {
       throw new IllegalStateException("nobody interrupts the threads of " + path, e);
-    }
-  }
-
-  private void refuse(String operation, int errno) throws IOException {
-    if (errno != 0) {
-      throw new IOException(operation + " " + path + ": errno " + errno);
     }
   }
 

@@ -49,12 +49,16 @@ public final class GrowthMonitor {
   private final Path path;
   private final FileDisk disk;
   private final LogStore store;
+  private final long diskId;
   private final int segmentBytes;
   private final FileSizePolicy policy;
   private final Timers timers;
 
   /** A size whose allocation failed. Retrying it could fill the host file system at every poll. */
   private long failedBytes;
+
+  /** The size for which the partition table, if there is one, was last written. */
+  private long tableBytes;
 
   private String lastProblem = "";
 
@@ -73,6 +77,8 @@ public final class GrowthMonitor {
     this.path = path;
     this.disk = disk;
     this.store = store;
+    this.diskId = store.identity().diskId();
+    this.tableBytes = disk.sizeBytes();
     this.segmentBytes = segmentBytes;
     this.policy = policy;
     this.timers = timers;
@@ -144,11 +150,13 @@ public final class GrowthMonitor {
 
   private long usableBytes(int fd, boolean device, long formatted, long step, long most) {
     try {
-      long size =
-          device
-              ? FileDescriptorIo.deviceSize(fd, path.toString())
-              : FileDescriptorIo.fileSize(fd, path.toString());
-      long target = Math.min(most, device ? size : wantedBytes(size, formatted, step, most));
+      long size = disk.presentBytes();
+      if (size > tableBytes) { // before the store overwrites the former backup of the table
+        var _ = disk.ensureTable(diskId);
+        tableBytes = size;
+      }
+      boolean isFixed = device || disk.isPartitioned();
+      long target = Math.min(most, isFixed ? size : wantedBytes(size, formatted, step, most));
       // Extending a truncated file would hide the truncation from the next start.
       if (size < formatted || target - formatted < segmentBytes || target == failedBytes) {
         return formatted;
@@ -157,7 +165,7 @@ public final class GrowthMonitor {
       if (refusal.isPresent() && target - formatted > SMALL_GROWTH_BYTES) {
         throw new IOException(refusal.get());
       }
-      if (!device) {
+      if (!isFixed) {
         allocate(fd, formatted, size, target);
       }
       return target;

@@ -26,6 +26,7 @@ public final class FileDescriptorIo {
   private static final long BLKGETSIZE64 = 0x80081272L;
 
   private static final long BLKDISCARD = 0x1277;
+  private static final long BLKSSZGET = 0x1268;
 
   /** _IOR('f', 1, long), _IOW('f', 2, long) and FS_NOCOW_FL of linux/fs.h. */
   private static final long FS_IOC_GETFLAGS = 0x80086601L;
@@ -157,14 +158,24 @@ public final class FileDescriptorIo {
 
   /** Size of a block device. */
   public static long deviceSize(int fd, String path) throws SyscallException {
+    return query(fd, BLKGETSIZE64, "BLKGETSIZE64", path).getLong(0);
+  }
+
+  /** The logical sector size of a block device. */
+  public static int sectorSize(int fd, String path) throws SyscallException {
+    return query(fd, BLKSSZGET, "BLKSSZGET", path).getInt(0);
+  }
+
+  private static ByteBuffer query(int fd, long request, String name, String path)
+      throws SyscallException {
     ByteBuffer size = ByteBuffer.allocateDirect(Long.BYTES).order(java.nio.ByteOrder.nativeOrder());
     try {
-      int result = LibC.ioctl(fd, BLKGETSIZE64, MemorySegment.ofBuffer(size).address());
+      int result = LibC.ioctl(fd, request, MemorySegment.ofBuffer(size).address());
       int errno = Native.getLastError();
       if (result != 0) {
-        throw new SyscallException("ioctl BLKGETSIZE64", path, errno);
+        throw new SyscallException("ioctl " + name, path, errno);
       }
-      return size.getLong(0);
+      return size;
     } finally {
       Reference.reachabilityFence(size);
     }

@@ -119,6 +119,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     }
     NodeRecord node = ControlMapping.node(request);
     RegisterReply.Builder reply = RegisterReply.newBuilder().setClusterId(clusterId);
+    features.ifPresent(it -> reply.setNewDiskLevel(Math.max(it.level(), it.pendingInitialLevel())));
     if (request.getAwaitsClaimedPool()) {
       nodes.claims().inheritedBy(node.id()).ifPresent(reply::setClaimedPool);
     }

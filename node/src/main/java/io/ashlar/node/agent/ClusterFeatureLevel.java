@@ -27,6 +27,7 @@ public final class ClusterFeatureLevel {
 
   private final Path file;
   private volatile int level;
+  private volatile int newDiskLevel;
 
   /**
    * @throws RefusedException if the file is corrupt or names an unsupported level
@@ -58,6 +59,15 @@ public final class ClusterFeatureLevel {
   /** What new wire messages and disk formats are gated on. Never blocks. */
   public int current() {
     return level;
+  }
+
+  /** A new node formats its disks before its first heartbeat has told it the level. */
+  public int forDisks() {
+    return Math.max(level, newDiskLevel);
+  }
+
+  public void registeredAt(int announced) {
+    newDiskLevel = announced;
   }
 
   /**

@@ -112,6 +112,11 @@ public final class DeviceSelection {
     return new Devices().physicalDisks(device);
   }
 
+  /** Whether it is a whole disk: no file, partition, RAID, cache or device-mapper device. */
+  public static boolean isPlainDisk(Path path) throws IOException {
+    return new Devices().isPlainDisk(path);
+  }
+
   /** Whether this file or device is an attached volume, or lies on one. Does not open it. */
   public static boolean isVolume(Path path) throws IOException {
     return new Devices().isVolumePath(path);

@@ -3,6 +3,8 @@ package io.ashlar.node.disk;
 import static io.ashlar.internal.sysfs.Sysfs.attribute;
 import static io.ashlar.internal.sysfs.Sysfs.entries;
 
+import io.ashlar.disk.DiskImage;
+import io.ashlar.disk.PoolPartition;
 import io.ashlar.internal.sysfs.DeviceStack;
 import io.ashlar.model.ParameterType;
 import io.ashlar.node.disk.internal.DiskTraits;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Lists block devices and partitions from sysfs, with their udev links. Blocking. */
 final class Devices {
@@ -30,6 +33,9 @@ final class Devices {
   /** Whatever the sector size of the device. */
   private static final int SYSFS_SECTOR_BYTES = 512;
 
+  private static final String POOL_PARTITION_START =
+      Integer.toString(PoolPartition.MARGIN_BYTES / SYSFS_SECTOR_BYTES);
+
   private final Path sysBlock;
   private final Path dev;
 
@@ -43,13 +49,16 @@ final class Devices {
     this.dev = dev;
   }
 
-  /** Ordered by path; excludes attached Ashlar volumes and devices stacked on them. */
+  /**
+   * Ordered by path; excludes attached Ashlar volumes, devices stacked on them, and the partition
+   * of a pool disk, which would look like a second copy of that disk.
+   */
   List<Device> list() throws IOException {
     Map<Path, List<Path>> links = links();
     List<Device> found = new ArrayList<>();
     for (Path entry : entries(sysBlock)) {
       Path path = node(entry);
-      if (!isVolume(entry, /* anyUblk= */ true)) {
+      if (!isVolume(entry, /* anyUblk= */ true) && !isPoolPartition(entry)) {
         List<String> holders =
             entries(entry.resolve("holders")).stream()
                 .map(holder -> holder.getFileName().toString())
@@ -61,6 +70,32 @@ final class Devices {
       }
     }
     return found;
+  }
+
+  /** A partition that partx has added has no name, so its disk has to be read. */
+  private boolean isPoolPartition(Path entry) throws IOException {
+    if (!attribute(entry.resolve("start")).equals(POOL_PARTITION_START)) {
+      return false;
+    }
+    String event = attribute(entry.resolve("uevent"));
+    if (event.contains("PARTNAME=")) {
+      return event.lines().anyMatch(("PARTNAME=" + PoolPartition.NAME)::equals);
+    }
+    try {
+      return DiskImage.isPartitioned(node(entry.toRealPath().getParent()));
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  /** multipathd would map a partition of its device, and so keep the pool from opening it. */
+  boolean isPlainDisk(Path path) throws IOException {
+    Path real = path.toRealPath();
+    Path entry = entryOf(real);
+    return !Files.isRegularFile(real)
+        && Files.exists(entry)
+        && Stream.of("partition", "dm", "md").noneMatch(it -> Files.exists(entry.resolve(it)))
+        && !stackOf(entry).isBcache();
   }
 
   /** A slash in a device's name is an exclamation mark in sysfs. */

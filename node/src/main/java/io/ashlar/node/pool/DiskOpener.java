@@ -7,7 +7,9 @@ import io.ashlar.disk.FileSizePolicy;
 import io.ashlar.disk.GrowthMonitor;
 import io.ashlar.disk.KeptMemory;
 import io.ashlar.internal.quarantine.Culprit;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.net.DataLoop;
+import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.store.DiskIdentity;
 import io.ashlar.store.LogStore;
 import io.ashlar.store.StoreFormat;
@@ -15,6 +17,7 @@ import io.ashlar.sys.HugePages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -45,6 +48,7 @@ final class DiskOpener {
   private final DiskOpening.Owner owner;
   private final LongSupplier random;
   private final DataLoop loop;
+  private final IntSupplier featureLevel;
   private final Optional<KeptMemory> memory;
 
   /**
@@ -56,7 +60,9 @@ final class DiskOpener {
       DiskOpening.Owner owner,
       LongSupplier random,
       DataLoop loop,
-      Optional<KeptMemory> memory) {
+      Optional<KeptMemory> memory,
+      IntSupplier featureLevel) {
+    this.featureLevel = featureLevel;
     this.memory = memory;
     this.settings = settings;
     this.owner = owner;
@@ -110,6 +116,10 @@ final class DiskOpener {
     try (DataDisk disk = DataDisk.claim(path, segmentBytes, buffers, own, own)) {
       if (!erases && !hasLabel(disk)) {
         Signatures.requireNone(path);
+      }
+      if (Feature.PARTITIONED_DISKS.enabledAt(featureLevel.getAsInt())
+          && DeviceSelection.isPlainDisk(path)) {
+        disk.partitionWhenFormatting();
       }
       if (!check.at(disk, ours)) {
         return Optional.empty();

@@ -125,7 +125,7 @@ public final class DiskOpening {
   }
 
   /**
-   * @param featureLevel the cluster's, which decides what the state directory may hold
+   * @param featureLevel the cluster's, which decides what disks and the state directory may hold
    */
   public DiskOpening(
       Path stateDir,
@@ -305,7 +305,8 @@ public final class DiskOpening {
     if (plan == null) {
       locate(Optional.empty());
     }
-    DiskOpener opener = new DiskOpener(settings.sharedBy(pools), owner, random, loop, memory);
+    DiskOpener opener =
+        new DiskOpener(settings.sharedBy(pools), owner, random, loop, memory, featureLevel);
     Optional<Long> quarantined =
         plan.found().keySet().stream().filter(this::isQuarantined).findFirst();
     if (quarantined.isPresent()) {

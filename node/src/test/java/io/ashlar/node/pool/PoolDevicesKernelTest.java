@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.block.AlignedPool;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.net.DataLoop;
 import io.ashlar.sys.FileDescriptorIo;
 import java.io.IOException;
@@ -212,8 +213,47 @@ final class PoolDevicesKernelTest {
     assertThat(use(disk.toString())).containsExactly(disk);
   }
 
+  private static String partitions(Path disk) throws IOException {
+    return run("partx --noheadings --raw -o START,SECTORS,NAME $1", disk);
+  }
+
   @Test
-  void otherToolsSeeThatADiskIsInUse() throws Exception {
+  void aWholeDiskGetsAPartitionThatGrowsWithIt() throws Exception {
+    Path disk = devices.create(GIB);
+    String id = list(disk.toString()).getFirst().id();
+    assertThat(run("blkid -p -o value -s PTTYPE $1", disk)).isEqualTo("gpt");
+    assertThat(partitions(disk)).isEqualTo("2048 " + (GIB / 512 - 4096) + " ashlar-pool");
+
+    run("partx --update $1", disk); // as after a reboot
+    NodeDisks disks = open(disk + ".*");
+    try {
+      long before = disks.changes().list().getFirst().totalBytes();
+      run("truncate -s 2G $(losetup -nO BACK-FILE $1); losetup --set-capacity $1", disk);
+      while (disks.changes().list().getFirst().totalBytes() == before) {
+        Thread.sleep(100);
+      }
+      assertThat(partitions(disk)).isEqualTo("2048 " + (2 * GIB / 512 - 4096) + " ashlar-pool");
+      assertThat(run("wipefs --noheadings -O TYPE $1", disk).lines())
+          .containsExactly("gpt", "gpt", "PMBR");
+    } finally {
+      stop(disks);
+    }
+    assertThat(list(disk + ".*")).extracting(DiskChanges.View::id).containsExactly(id);
+  }
+
+  @Test
+  void aWipedPartitionTableLosesNothing() throws Exception {
+    Path disk = devices.create(GIB);
+    String id = list(disk.toString()).getFirst().id();
+    String table = partitions(disk);
+    run("wipefs --all --force $1; dd if=/dev/zero of=$1 bs=4k count=8 oflag=direct", disk);
+    assertThat(list(disk.toString()).getFirst().id()).isEqualTo(id);
+    assertThat(partitions(disk)).isEqualTo(table);
+  }
+
+  @Test
+  void aDiskWithoutAPartitionKeepsItsLayoutAndItsSignature() throws Exception {
+    featureLevel = Feature.PARTITIONED_DISKS.level() - 1;
     Path disk = devices.create(GIB);
     String id = list(disk.toString()).getFirst().id();
     assertThat(run("blkid -p -o value -s LABEL $1", disk)).isEqualTo("ashlar-" + id);
@@ -221,6 +261,7 @@ final class PoolDevicesKernelTest {
     assertThatThrownBy(() -> run("mkfs.xfs -N $1", disk))
         .hasMessageContaining("existing filesystem");
 
+    featureLevel = FeatureLevel.SUPPORTED;
     // The earlier releases left everything between the superblocks zero.
     run("dd if=/dev/zero of=$1 bs=4k seek=1 count=15 oflag=direct", disk);
     assertThat(run("wipefs $1", disk)).isEmpty();

@@ -179,6 +179,8 @@ public enum Feature {
   RESUMED_ALLOWANCE(8),
   /** A graceful stop saves the marks of dead blocks in a free segment. */
   DEAD_BLOCK_HINTS(8),
+  /** A whole disk is formatted with a GPT, and the store lies in its partition. */
+  PARTITIONED_DISKS(9),
   /** A standby keeps its coordinator from one increment to the next. */
   RETAINED_COORDINATORS(7),
 

@@ -139,6 +139,10 @@ public enum FindingCode {
       "A disk is 95% full, although its pool has space.",
       "Let balancing move shards, grow the disk, or add a larger one.",
       "troubleshooting.md#a-pool-is-full"),
+  DISK_LOOKS_BLANK(
+      "On Talos, a pool disk has no partition table, so a new Talos volume can erase it.",
+      "Drain the disk, remove it, and add it again at feature level 9.",
+      "disks.md#choose-the-disks"),
   DISKS_ABSENT(
       "A node has started without disks that it had: a mount is missing, or it was reinstalled.",
       "Check its mounts first, or adopt the disks on another node. If they are lost for good, run"

@@ -225,7 +225,22 @@ final class Findings {
                       subject + " is not used: " + disk.getDetail(),
                       "No action is needed if the disk is not meant for Ashlar.",
                       "ashlar disk list --node " + node));
+      case IN_USE -> disk.getLooksBlank() ? Optional.of(looksBlank(node, disk)) : Optional.empty();
       default -> Optional.empty();
     };
+  }
+
+  private static Finding looksBlank(NodeId node, Disk disk) {
+    Action drain = Action.Verb.DISK_DRAIN.with("--node", node, disk.getDiskId());
+    return new Finding(
+            Severity.WARNING,
+            FindingCode.DISK_LOOKS_BLANK,
+            ("Disk %s of node %s has no partition table, so Talos takes it for blank. It erases the"
+                    + " disk if the selector of a new Talos volume matches it.")
+                .formatted(disk.getPath(), node),
+            "Drain the disk, remove it, and add it again, which formats it with a GPT. If it is the"
+                + " node's only disk, drain the node first.",
+            drain.command())
+        .offering(drain);
   }
 }

@@ -4,6 +4,7 @@ import io.ashlar.control.v1.Disk;
 import io.ashlar.control.v1.DiskTiming;
 import io.ashlar.control.v1.HostShortage;
 import io.ashlar.control.v1.SmartHealth;
+import io.ashlar.disk.DiskImage;
 import io.ashlar.env.Clock;
 import io.ashlar.internal.progress.DependencyProblem;
 import io.ashlar.internal.progress.DependencyProblem.Condition;
@@ -37,6 +38,9 @@ final class DiskWatch {
   private static final long HOST_INTERVAL_NANOS = Duration.ofSeconds(15).toNanos();
   private static final long SMART_INTERVAL_NANOS = Duration.ofMinutes(5).toNanos();
 
+  /** Its prober does not know the signature of a pool disk that has no partition table. */
+  private static final boolean IS_TALOS = System.getProperty("os.version").contains("talos");
+
   final String pool;
   final LogStore store;
   private final Path path;
@@ -49,6 +53,7 @@ final class DiskWatch {
   private final AtomicBoolean readingHost = new AtomicBoolean();
   private long hostDueNanos;
   private volatile boolean inMemory;
+  private volatile boolean looksBlank;
   private volatile Optional<HostShortage> hostShortage = Optional.empty();
   private long smartDueNanos;
   private volatile Optional<SmartHealth> smart = Optional.empty();
@@ -130,6 +135,8 @@ final class DiskWatch {
   private void readSmart() {
     try {
       if (!Files.isRegularFile(path)) {
+        looksBlank =
+            IS_TALOS && DeviceSelection.isPlainDisk(path) && !DiskImage.isPartitioned(path);
         List<Path> disks = DeviceSelection.physicalDisks(path);
         smartByDisk.keySet().retainAll(disks);
         for (Path disk : disks) {
@@ -185,7 +192,7 @@ final class DiskWatch {
     Disk.Builder described = disk.toBuilder().setStalled(stall().isPresent());
     smart.ifPresent(described::setSmart);
     hostShortage.ifPresent(described::setHostShortage);
-    described.setInMemory(inMemory);
+    described.setInMemory(inMemory).setLooksBlank(looksBlank);
     return described
         .setDetail(
             Stream.of(
