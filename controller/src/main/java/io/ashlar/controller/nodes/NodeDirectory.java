@@ -263,6 +263,7 @@ public final class NodeDirectory implements NodeLiveness {
     deleted.forEach(observations::forget);
     deleted.forEach(connectivity::forget);
     deleted.forEach(dependencies::forget);
+    deleted.forEach(poolNotices::forget);
     deleted.forEach(refusals::forget);
     deleted.forEach(clusters::remove);
     refusals.expire(id -> there.contains(id) && !isReachable(id));
@@ -495,6 +496,11 @@ public final class NodeDirectory implements NodeLiveness {
   @Internal
   public boolean isGone(Member member) {
     return isDeleted(member.node()) && !claims.follows(member);
+  }
+
+  @Override
+  public boolean awaitsDisk(Member member) {
+    return poolNotices.hasLostDisk(member.node(), member.pool()) && !isGone(member);
   }
 
   /** Unreachable, with a pool that another node can take over. */

@@ -46,6 +46,21 @@ public record VolumeHealthView(NodeDirectory nodes) {
     return reported;
   }
 
+  /** Whether too few in-sync replicas are on disks that complete requests. */
+  public boolean waitsForHungDisk(VolumeRecord record) {
+    long hung =
+        record.membership().members().stream()
+            .filter(member -> member.inSync() && nodes.dependencies().isStalled(member))
+            .count();
+    return hung > 0 && of(record).available() - hung < record.spec().copiesToWrite();
+  }
+
+  /** Whether an in-sync replica is incomplete for lack of a disk that may work again. */
+  public boolean awaitsDisk(VolumeRecord record) {
+    return record.membership().members().stream()
+        .anyMatch(member -> member.inSync() && isDefective(member) && nodes.awaitsDisk(member));
+  }
+
   /** In sync, on a live node, and reported by that node: a replica that automation may rely on. */
   public boolean isIntact(Member member) {
     return member.inSync()

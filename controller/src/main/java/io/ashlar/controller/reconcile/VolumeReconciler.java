@@ -112,24 +112,16 @@ public final class VolumeReconciler {
     if (cloned instanceof Step.Again) {
       return cloned;
     }
-    Step kept = Step.sooner(cloned, snapshots.step(volume));
-    return kept instanceof Step.Again ? kept : Step.sooner(kept, reconcileSpec(volume));
-  }
-
-  private Step reconcileSpec(Versioned<VolumeRecord> volume) {
-    if (volume.value().operations().expanding().isPresent()) {
-      Step told = expansion.step(volume);
-      return told instanceof Step.After ? replaceUnreachable(volume.key(), told) : told;
+    // Replicas come first: a snapshot or a resize can wait for the replica that is to be replaced.
+    Step healed = Step.sooner(cloned, reconcileReplicas(volume));
+    if (healed instanceof Step.Again) {
+      return healed;
     }
-    return reconcileReplicas(volume);
-  }
-
-  /** An unreachable node may never return to be resized, so its replica is replaced as usual. */
-  private Step replaceUnreachable(String key, Step told) {
-    Optional<Versioned<VolumeRecord>> volume =
-        cluster.volumes().get(key).filter(now -> expansion.waitsOnlyForUnreachable(now.value()));
-    Step kept = volume.map(this::reconcileReplicas).orElse(Step.DONE);
-    return kept instanceof Step.Again ? kept : told;
+    Step kept = Step.sooner(healed, snapshots.step(volume));
+    if (kept instanceof Step.Again || operations.expanding().isEmpty()) {
+      return kept;
+    }
+    return Step.sooner(expansion.step(volume), kept);
   }
 
   private Step reconcileReplicas(Versioned<VolumeRecord> volume) {

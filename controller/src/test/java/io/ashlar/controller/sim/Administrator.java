@@ -11,6 +11,7 @@ import io.ashlar.controller.internal.status.Finding;
 import io.ashlar.controller.internal.status.FindingCode;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Scheduling;
@@ -48,6 +49,9 @@ final class Administrator {
           FindingCode.RECORD_UNVERIFIED,
           FindingCode.VOLUME_UNAVAILABLE,
           FindingCode.TRASH_DAMAGED);
+
+  private static final Set<FindingCode> DISKS =
+      EnumSet.of(FindingCode.DISK_FAILED, FindingCode.DISK_MISSING);
 
   /** Their remedy is to add a node, which no command does. */
   private static final Set<FindingCode> NEED_A_NODE =
@@ -87,7 +91,14 @@ final class Administrator {
 
   /** Leaves a shortage of space or nodes for the next faults to meet. */
   void handleLosses() {
-    follow(it -> LOSSES.contains(it.kind()));
+    follow(it -> LOSSES.contains(it.kind()) || (DISKS.contains(it.kind()) && awaitsDisk()));
+  }
+
+  /** The model's disks fail for good, and a loss is declared only once they are removed. */
+  private boolean awaitsDisk() {
+    VolumeHealthView health = world.controllers.any().cluster().health();
+    return world.records().stream()
+        .anyMatch(it -> health.awaitsDisk(it) && health.of(it).available() == 0);
   }
 
   /** A controller that starts days after the time was last stored does not trust its clock. */

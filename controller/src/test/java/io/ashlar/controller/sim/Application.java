@@ -53,8 +53,18 @@ final class Application {
   private final BackupRecord backup;
   private final DeclaredVerbs declared;
 
+  private final List<Integer> replicaCounts;
+
   /** In a healthy cluster. */
   Application(ModelSite site, Timeline timeline) {
+    this(site, timeline, List.of(0, 0, 1));
+  }
+
+  /**
+   * @param replicaCounts each volume has one of these
+   */
+  Application(ModelSite site, Timeline timeline, List<Integer> replicaCounts) {
+    this.replicaCounts = replicaCounts;
     this.site = site;
     this.timeline = timeline;
     world = site.world;
@@ -94,7 +104,7 @@ final class Application {
 
   private VolumeId create(String claim) {
     String name = site.newName(PREFIX);
-    int replicas = world.pick(List.of(0, 0, 1));
+    int replicas = world.pick(replicaCounts);
     VolumeId volume =
         site.get(
             () -> site.client().create(name, ModelSite.GIB, replicas, "soft", Duration.ofDays(9)));

@@ -122,8 +122,15 @@ final class ConvergenceChecks {
     require(
         !claim.deleted || good.isEmpty() || !verified, "a deleted claim keeps its volume", state);
     if (good.isEmpty() || !verified) {
+      boolean awaitsDisk =
+          findings.contains("VolumeUnavailable")
+              && members.stream()
+                  .map(it -> world.nodes.get(it.node()))
+                  .anyMatch(it -> it != null && it.disks.hasLost());
       require(
-          !Collections.disjoint(findings, CANNOT_REPAIR), "no finding explains the loss", state);
+          awaitsDisk || !Collections.disjoint(findings, CANNOT_REPAIR),
+          "no finding explains the loss",
+          state);
     } else if (nodes < record.spec().copies()) {
       require(
           world.nodes.values().stream()
@@ -190,7 +197,7 @@ final class ConvergenceChecks {
     return couldTake(node, DiskClass.DEFAULT, good);
   }
 
-  private boolean couldTake(ModelNode node, String diskClass, List<ModelReplica> good) {
+  boolean couldTake(ModelNode node, String diskClass, List<ModelReplica> good) {
     long bytes = good.stream().mapToLong(ModelReplica::bytes).max().orElseThrow();
     return good.stream().noneMatch(it -> it.node == node) && fits(node, diskClass, bytes);
   }

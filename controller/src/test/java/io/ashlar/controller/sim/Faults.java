@@ -66,7 +66,7 @@ final class Faults {
   /**
    * @param certain the replicas that a failed disk does not spare
    */
-  private Runnable begin(Fault fault, ModelNode node, Predicate<ModelReplica> certain) {
+  Runnable begin(Fault fault, ModelNode node, Predicate<ModelReplica> certain) {
     List<ModelNode> up = schedulable();
     return switch (fault) {
       case NODE_OUTAGE -> stop("node_outages", List.of(node));

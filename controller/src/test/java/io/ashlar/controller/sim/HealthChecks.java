@@ -144,7 +144,7 @@ final class HealthChecks {
         // metadata.
         ? !world.nodes.isEmpty()
             && world.kubernetes.poolClaims.filter(it -> it.keepsDiskOf(id)).isEmpty()
-        : node.up;
+        : node.up && !node.disks.hasLost();
   }
 
   private Optional<ModelReplica> replica(Truth truth, Member member) {

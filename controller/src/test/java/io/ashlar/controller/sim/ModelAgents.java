@@ -75,6 +75,7 @@ class ModelAgents implements NodeAgents {
     if (pool == null || pool.unplugged || !node.adoption.has(pool)) {
       throw refused(node.id, "no disk of this class is here");
     }
+    requireProgress(node, pool);
     if (!pool.replicas.containsKey(volume)) {
       node.add(new ModelReplica(node, world.truth(volume), member, sizeBytes, view));
       world.replicaIds.add(member.replica());
@@ -204,9 +205,31 @@ class ModelAgents implements NodeAgents {
   @Override
   public void resize(NodeId id, VolumeId volume, long sizeBytes) throws AgentException {
     ModelNode node = reach(id, Culprit.replica(volume));
-    node.of(volume).forEach(it -> it.sizeBytes = Math.max(it.sizeBytes, sizeBytes));
-    Optional.ofNullable(node.coordinators.get(volume))
-        .ifPresent(ModelCoordinator::recordMayHaveChanged);
+    for (ModelPool pool : node.pools.values()) {
+      ModelReplica replica = pool.replicas.get(volume);
+      if (replica != null && replica.sizeBytes < sizeBytes) {
+        requireProgress(node, pool);
+        if (replica.shardMissing || pool.unplugged) {
+          throw refused(id, "a disk of the replica has failed");
+        }
+        replica.sizeBytes = sizeBytes;
+      }
+    }
+    ModelCoordinator coordinator = node.coordinators.get(volume);
+    if (coordinator != null) {
+      coordinator.recordMayHaveChanged();
+      if (!coordinator.growDevice(sizeBytes)) {
+        throw new AgentException(
+            AgentException.Kind.UNREACHABLE, id, "the resize", "the volume is stalled", null);
+      }
+    }
+  }
+
+  private static void requireProgress(ModelNode node, ModelPool pool) throws AgentException {
+    if (pool.hungSinceNanos.isPresent()) {
+      throw new AgentException(
+          AgentException.Kind.UNREACHABLE, node.id, "the call", "its deadline has passed", null);
+    }
   }
 
   @Override

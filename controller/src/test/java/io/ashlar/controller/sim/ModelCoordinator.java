@@ -57,6 +57,7 @@ final class ModelCoordinator {
   private boolean serving;
   private boolean snapshotWaits;
   private int sealedEpoch;
+  private long deviceBytes;
   private long settled;
   private long acknowledged;
   private long writtenToken;
@@ -124,6 +125,7 @@ final class ModelCoordinator {
   }
 
   private void load(VolumeView next) {
+    deviceBytes = view == null ? next.getSizeBytes() : deviceBytes;
     view = next;
     membership = MembershipMapping.membership(next.getMembership());
     settled = Math.max(settled, membership.settled());
@@ -246,6 +248,9 @@ final class ModelCoordinator {
     repairCorruption();
     if (generation.isPresent() && membership.rollback() != 0) {
       rollBack();
+      if (membership.rollback() != 0 && !reload) {
+        resync();
+      }
       return;
     }
     serving = true;
@@ -317,6 +322,18 @@ final class ModelCoordinator {
 
   boolean isServing() {
     return serving;
+  }
+
+  /** The kernel resizes an NBD or ublk device only while its requests complete. */
+  boolean growDevice(long sizeBytes) {
+    if (generation.isEmpty() || view == null || sizeBytes <= deviceBytes) {
+      return true;
+    }
+    if (!serving || membership.inSyncNodes() < copiesToWrite()) {
+      return false;
+    }
+    deviceBytes = sizeBytes;
+    return true;
   }
 
   private int copiesToWrite() {

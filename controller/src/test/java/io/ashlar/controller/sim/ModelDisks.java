@@ -30,6 +30,12 @@ final class ModelDisks {
     return state != Disk.State.DRAINED;
   }
 
+  /** Whether one has failed or is missing. */
+  boolean hasLost() {
+    return disks.values().stream()
+        .anyMatch(it -> it.getState() == Disk.State.FAILED || it.getState() == Disk.State.LEFT_OUT);
+  }
+
   void clear() {
     disks.clear();
   }

@@ -283,6 +283,7 @@ final class ModelNode {
               .putAllFlushed(flushed)
               .setNetwork(probePeers())
               .addAllQuarantines(quarantines())
+              .addAllPoolsWithLostDisks(disks.hasLost() ? pools.keySet() : Set.of())
               .addAllDependencies(hungDisks())
               .addAllDependencies(disks.smartWarnings())
               .addAllDependencies(memoryShortage())

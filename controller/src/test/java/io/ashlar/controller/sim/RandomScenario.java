@@ -39,6 +39,7 @@ final class RandomScenario {
   private final World world;
   private final Timeline timeline;
   private final HealthChecks health;
+  private final HealingChecks healing;
   private final RetentionChecks retention;
   private final Users users;
   private final Faults faults;
@@ -67,6 +68,7 @@ final class RandomScenario {
     keep = world.random.nextInt(1, 4);
     world.kubernetes.reportsEvictions = world.random.nextInt(4) > 0;
     health = run.health;
+    healing = new HealingChecks(world);
     retention = new RetentionChecks(world, keep);
     timeline = run.timeline;
     run.everyRound(this::checkRound);
@@ -93,6 +95,7 @@ final class RandomScenario {
     classes.ifPresent(ClassChanges::check);
     standing.everyRound();
     retention.check();
+    healing.check();
     application.ifPresent(it -> it.checks.check());
   }
 
@@ -183,6 +186,9 @@ final class RandomScenario {
     for (int count = cascade ? 0 : world.random.nextInt(1, 4); count > 0; count--) {
       IntStream.range(0, world.random.nextInt(3)).forEach(_ -> users.act());
       endings.add(faults.start(world.pick(Fault.PLACEMENT), focus.volume));
+      if (world.random.nextInt(4) == 0) {
+        users.expand(focus);
+      }
       timeline.run(world.pick(FAULT_LENGTHS));
     }
     end(endings);

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Decides a volume's health from its record and from what the nodes hold, in the same way whether
@@ -111,11 +110,11 @@ public final class HealthRules {
     boolean repairable =
         !verified.isEmpty()
             && (!defective.isEmpty() || (corruptionDiffers && verified.equals(remaining)));
+    List<Member> unusable = new ArrayList<>(defective);
+    unusable.addAll(quarantined);
+    record.membership().members().stream().filter(this::cannotReceive).forEach(unusable::add);
     return new VolumeHealth(
-        HealthReport.of(
-            withoutReplicas(Stream.concat(defective.stream(), quarantined.stream()).toList()),
-            nodes::isReachable,
-            faults),
+        HealthReport.of(withoutReplicas(unusable), nodes::isReachable, faults),
         observed,
         loss,
         promotable,
@@ -175,10 +174,11 @@ public final class HealthRules {
 
   private DataLoss observedLoss(
       List<Member> remaining, List<Corruption> corruption, List<VolumeFault> reported) {
-    String replicas = remaining.isEmpty() ? describe(List.copyOf(inSync.keySet())) : "";
+    boolean isLost = remaining.isEmpty() && members(this::mayReturn).isEmpty();
+    String replicas = isLost ? describe(List.copyOf(inSync.keySet())) : "";
     String readError =
         reported.stream()
-            .filter(it -> it.kind() == Kind.DATA_LOST)
+            .filter(it -> it.kind() == Kind.DATA_LOST && (isLost || !remaining.isEmpty()))
             .map(VolumeFault::detail)
             .findFirst()
             .orElse("");
@@ -194,6 +194,16 @@ public final class HealthRules {
         first.count() > first.addresses().size() && corruption.stream().allMatch(first::equals);
     return new DataLoss(
         replicas, readError, blocks, truncated ? first.count() : blocks.size(), false);
+  }
+
+  /** A disk that has returned errors often works again at its node's next start. */
+  private boolean mayReturn(Member member, Presence presence) {
+    return presence != Presence.STALE && nodes.awaitsDisk(member);
+  }
+
+  /** Its node lacks it, so nothing can be copied to it as it is. */
+  private boolean cannotReceive(Member member) {
+    return member.state() == ReplicaState.OUTDATED && observations.presence(member).isDefect();
   }
 
   private Optional<NodeId> promotable() {

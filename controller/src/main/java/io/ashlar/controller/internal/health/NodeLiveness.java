@@ -12,4 +12,7 @@ public interface NodeLiveness {
 
   /** Whether the replica was deleted with its node. */
   boolean isGone(Member member);
+
+  /** Whether the replica's pool has a failed or missing disk that no operator has given up. */
+  boolean awaitsDisk(Member member);
 }

@@ -9,6 +9,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.model.Member;
@@ -87,6 +88,7 @@ record LastResorts(Cluster cluster, Optional<Catalog> backups, Predicate<NodeId>
         || volume.replicas().stream().map(Member::node).anyMatch(lockedOut)
         || isAwaitingRetry(volume)
         || StartFindings.awaitsAbsentPool(cluster, volume)
+        || (DataLoss.of(volume).replicas().isEmpty() && cluster.health().awaitsDisk(volume))
         || !cluster.nodes().isLivenessKnown()
         || reachable().anyMatch(it -> !cluster.nodes().observations().isCurrent(it))) {
       return List.of();

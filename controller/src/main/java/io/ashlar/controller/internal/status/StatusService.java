@@ -241,9 +241,15 @@ public final class StatusService {
     if (!health.loss().replicas().isEmpty() && StartFindings.awaitsAbsentPool(cluster, volume)) {
       causes.add(VolumeFindings.Cause.ABSENT_POOL);
     }
+    if (health.loss().replicas().isEmpty() && cluster.health().awaitsDisk(volume)) {
+      causes.add(VolumeFindings.Cause.LOST_DISK);
+    }
     if (volume.replicas().stream().anyMatch(cluster.nodes().dependencies()::isStalled)
         && volume.replicas().stream().anyMatch(cluster.health()::isIntact)) {
-      causes.add(VolumeFindings.Cause.HUNG_DISK);
+      causes.add(
+          volume.membership().inUse() && cluster.health().waitsForHungDisk(volume)
+              ? VolumeFindings.Cause.BLOCKING_DISK
+              : VolumeFindings.Cause.HUNG_DISK);
     }
     if (cluster.health().quarantine(volume).isPresent()
         || (health.report().available() == 0

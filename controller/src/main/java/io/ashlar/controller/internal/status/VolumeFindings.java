@@ -28,6 +28,10 @@ final class VolumeFindings {
     ABSENT_POOL,
     /** A disk hangs under one replica, and another replica is intact. */
     HUNG_DISK,
+    /** As {@link #HUNG_DISK}, but writes need that replica. */
+    BLOCKING_DISK,
+    /** An in-sync replica needs a disk that has failed or is missing, and has not been removed. */
+    LOST_DISK,
     /** Its coordinator, its record or its only reachable in-sync replicas are quarantined. */
     QUARANTINE,
     /** The daemon of a replica's node keeps restarting. */
@@ -147,6 +151,15 @@ final class VolumeFindings {
           new Rule(
               Severity.CRITICAL,
               FindingCode.VOLUME_UNAVAILABLE,
+              it -> it.health().available() == 0 && it.causes().contains(Cause.LOST_DISK),
+              "in-sync replicas only on disks that have failed or are missing",
+              "No loss is known yet. Repair the cause, such as a cable, and restart that node's"
+                  + " daemon: the data returns with the disk. Only if the disk is gone for good,"
+                  + " remove it, as the finding about it says.",
+              "ashlar disk list --all-nodes"),
+          new Rule(
+              Severity.CRITICAL,
+              FindingCode.VOLUME_UNAVAILABLE,
               it -> it.health().available() == 0,
               "no reachable in-sync replica",
               "Bring back a node with an in-sync replica.",
@@ -181,6 +194,14 @@ final class VolumeFindings {
                       && it.network() == NetworkFindings.Impact.DEGRADED,
               "too few in-sync replicas to accept writes, because the storage network fails",
               "Repair the network. To write with less redundancy until then:",
+              "ashlar volume set VOLUME failure-mode=alwayson"),
+          new Rule(
+              Severity.CRITICAL,
+              FindingCode.VOLUME_BLOCKED,
+              it -> it.causes().contains(Cause.BLOCKING_DISK),
+              "writes that wait for a replica on a disk that hangs",
+              "The replica is rebuilt at once if another node has room. Otherwise repair the disk,"
+                  + " or add a node. To write with less redundancy until then:",
               "ashlar volume set VOLUME failure-mode=alwayson"),
           new Rule(
               Severity.CRITICAL,
@@ -260,9 +281,17 @@ final class VolumeFindings {
           new Rule(
               Severity.WARNING,
               FindingCode.VOLUME_RESYNCING,
-              it -> it.health().impaired() && !it.health().resyncing().isEmpty() && !it.stalled(),
+              it -> it.health().impaired() && !it.health().receiving().isEmpty() && !it.stalled(),
               "a replica that is resyncing",
               "No action is needed. To follow the progress:",
+              INSPECT + " --wait"),
+          new Rule(
+              Severity.WARNING,
+              FindingCode.VOLUME_RESYNCING,
+              it -> it.health().impaired() && !it.health().resyncing().isEmpty() && !it.stalled(),
+              "a replica whose resync has yet to begin",
+              "If it has not begun within five minutes, this finding becomes ResyncStalled. To"
+                  + " follow the progress:",
               INSPECT + " --wait"),
           new Rule(
               Severity.WARNING,

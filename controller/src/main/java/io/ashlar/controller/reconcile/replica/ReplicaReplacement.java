@@ -78,7 +78,7 @@ public final class ReplicaReplacement {
     if (member.inSync()) {
       reinstated.remove(member.replica());
     }
-    if (member.inSync() && !isServedElsewhere(record, member)) {
+    if (member.inSync() && !canBeEvicted(record, member)) {
       return record.membership().attachment().isEmpty()
           && (broken
               || silent.compareTo(grace) > 0
@@ -103,12 +103,14 @@ public final class ReplicaReplacement {
     return cluster.nodes().awaitedFor(member.node());
   }
 
-  private boolean isServedElsewhere(VolumeRecord record, Member member) {
+  /** A coordinator on the replica's own node can evict it too, if only a disk hangs there. */
+  private boolean canBeEvicted(VolumeRecord record, Member member) {
+    boolean diskHangs = cluster.nodes().dependencies().isStalled(member);
     return record
         .membership()
         .coordinator()
         .map(CoordinatorRef::node)
-        .filter(node -> record.attachedTo(node) && !node.equals(member.node()))
+        .filter(node -> record.attachedTo(node) && (diskHangs || !node.equals(member.node())))
         .filter(cluster.nodes()::isReachable)
         .isPresent();
   }
@@ -156,7 +158,8 @@ public final class ReplicaReplacement {
   private boolean blocksWrites(VolumeRecord record) {
     return record.membership().inSyncNodes() < record.spec().copiesToWrite()
         || (record.membership().inUse()
-            && cluster.health().of(record).available() < record.spec().copiesToWrite())
+            && (cluster.health().of(record).available() < record.spec().copiesToWrite()
+                || cluster.health().waitsForHungDisk(record)))
         || blocksClones(record);
   }
 

@@ -71,21 +71,6 @@ public final class ExpansionReconciler {
     return left.isEmpty() ? Step.AGAIN : Step.after(RETRY, "%s", problem);
   }
 
-  /**
-   * Whether every pending replica is unreachable or quarantined, and no coordinator waits for it.
-   */
-  public boolean waitsOnlyForUnreachable(VolumeRecord record) {
-    List<Long> noted = record.operations().expanding().map(Expanding::replicas).orElse(List.of());
-    boolean attached = record.membership().attachment().isPresent();
-    return record.replicas().stream()
-        .filter(member -> noted.contains(member.replica()))
-        .noneMatch(
-            member ->
-                (cluster.nodes().isReachable(member.node())
-                        && !cluster.health().isQuarantined(member))
-                    || (attached && member.inSync()));
-  }
-
   /** That node refuses the new size until the replica is retried. */
   private boolean isQuarantinedWhereAttached(VolumeRecord record) {
     return record.replicas().stream()

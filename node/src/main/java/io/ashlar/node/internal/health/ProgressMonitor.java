@@ -137,6 +137,9 @@ public final class ProgressMonitor implements HeartbeatListener {
     disks.values().stream()
         .filter(DiskWatch::isInMemory)
         .forEach(it -> request.addPoolsInMemory(it.pool));
+    lostDisksByClass.entrySet().stream()
+        .filter(it -> it.getValue() > 0)
+        .forEach(it -> request.addPoolsWithLostDisks(it.getKey()));
     return _ -> {};
   }
 
