@@ -85,7 +85,7 @@ record Gpt(long deviceBytes, int sectorBytes, int marginBytes, String name, long
 
   private static int crc(ByteBuffer whole) {
     CRC32 crc = new CRC32();
-    crc.update(whole.array());
+    crc.update(whole.duplicate().clear());
     return (int) crc.getValue();
   }
 
