@@ -30,7 +30,7 @@ final class HealingTest {
   private static final List<Fault> LOSSES =
       List.of(Fault.NODE_DEATH, Fault.NODE_DELETED, Fault.FAILED_DISK, Fault.HUNG_DISK);
 
-  private enum Pending {
+  enum Pending {
     EXPANSION,
     SNAPSHOT,
     MORE_REPLICAS

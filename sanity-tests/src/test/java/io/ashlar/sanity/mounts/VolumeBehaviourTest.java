@@ -187,11 +187,6 @@ final class VolumeBehaviourTest extends VolumeScenario {
             .formatted(clone.data(NODE, POD), expected));
   }
 
-  private static void restartPod(PodVolume volume) throws InterruptedException {
-    volume.unpublish(NODE, POD);
-    volume.publish(NODE, POD);
-  }
-
   @Test
   void stagingRecoversFromAnInterruptedOfflineResize() throws Exception {
     PodVolume volume = withFiles("ext4");

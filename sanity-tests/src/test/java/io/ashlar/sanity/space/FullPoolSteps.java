@@ -104,9 +104,10 @@ public final class FullPoolSteps {
   /** Call after a new mount, so that no file comes from the page cache. */
   public void assertEveryFileIsComplete() throws Exception {
     for (Pod pod : pods) {
-      String compare = "for i in $(seq 16); do cmp %s/source %s/$i; done; echo compared";
-      assertThat(pod.shell.run(compare.formatted(scratchOf(pod), pod.directory)))
-          .isEqualTo("compared");
+      String compare =
+          "for i in $(seq 16); do cmp %s/source %s/$i; done; echo compared"
+              .formatted(scratchOf(pod), pod.directory);
+      assertThat(pod.shell.run(compare)).isEqualTo("compared");
     }
   }
 }

@@ -18,8 +18,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -93,7 +93,7 @@ public record RunGroups(BackupEnvironment environment) {
       link.stream().skip(1).forEach(it -> graph.putEdge(link.iterator().next(), it));
     }
     List<List<VolumeId>> groups = new ArrayList<>();
-    SortedSet<VolumeId> rest = new TreeSet<>(graph.nodes());
+    NavigableSet<VolumeId> rest = new TreeSet<>(graph.nodes());
     while (!rest.isEmpty()) {
       List<VolumeId> group = Graphs.reachableNodes(graph, rest.first()).stream().sorted().toList();
       group.forEach(rest::remove);

@@ -30,6 +30,6 @@ public record CatalogLoad(int replicas, int encrypted) {
   }
 
   private long weight() {
-    return replicas + encrypted / 2;
+    return (long) replicas + encrypted / 2;
   }
 }
