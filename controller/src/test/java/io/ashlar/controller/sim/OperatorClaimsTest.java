@@ -226,7 +226,7 @@ final class OperatorClaimsTest {
         .containsExactly(grown);
 
     List.of(grown, other).forEach(site::delete);
-    timeline.run(Duration.ofHours(48));
+    timeline.run(Duration.ofDays(2));
     timeline.runUntilCalm();
 
     assertThat(List.of(grown, other)).filteredOn(this::isTrashed).containsExactly(grown);

@@ -174,7 +174,7 @@ final class NoValuesTest extends DefaultsScenario {
   }
 
   private void aFullPoolIsAWait() throws Exception {
-    long freeMebibytes = ashlarJson("status").at("/capacity/freeBytes").asLong() / 3 >> 20;
+    long freeMebibytes = ashlarJson("status").at("/capacity/freeBytes").asLong() / (3L << 20);
     startWriters("ballast", 1, freeMebibytes * 6 / 10);
     await("the ballast is written", () -> phaseOf("ballast").equals("Succeeded"));
     kubectlIn("shop", "delete", "pod/ballast");
