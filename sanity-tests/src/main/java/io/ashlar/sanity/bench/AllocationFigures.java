@@ -71,6 +71,7 @@ final class AllocationFigures {
     volume.unmount(consumer);
     volume.detach(consumer);
     volume.delete();
+    cluster.emptyTrash();
   }
 
   private static String[] random(String pattern, long requests) {

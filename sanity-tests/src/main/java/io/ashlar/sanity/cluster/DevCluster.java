@@ -17,10 +17,12 @@ public class DevCluster implements AutoCloseable {
   private static final long COMMAND_SECONDS = 60;
   private static final long RETRY_MILLIS = 200;
 
+  private final Path top;
   private final String script;
   private final Path folder;
 
   protected DevCluster(Path top, Path folder) {
+    this.top = top;
     this.script = top.resolve("deploy/dev/cluster").toString();
     this.folder = folder;
   }
@@ -135,6 +137,11 @@ public class DevCluster implements AutoCloseable {
   /** The socket of the first controller's JSON API. */
   public Path apiSocket() {
     return folder.resolve("controller/state/api.sock");
+  }
+
+  /** Destroys the deleted volumes now, as an administrator would who wants their space back. */
+  public void emptyTrash() throws IOException, InterruptedException {
+    var _ = cli(top, "trash", "purge", "--all", "--yes");
   }
 
   /** Runs the CLI of a built source tree against this cluster and returns its output. */

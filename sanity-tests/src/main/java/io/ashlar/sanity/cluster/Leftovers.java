@@ -17,12 +17,13 @@ public final class Leftovers {
   }
 
   /**
-   * Requires that no mount, no loop device, no device file and no replica is left. What a daemon
-   * clears up after its restart may take a moment.
+   * Empties the trash, and requires that no mount, loop device, device file or replica is left.
+   * What a daemon clears up after its restart may take a moment.
    *
    * @throws IOException naming what is there
    */
   public void requireNone() throws IOException, InterruptedException {
+    cluster.emptyTrash();
     long until = System.nanoTime() + SECONDS * 1_000_000_000L;
     String left = left();
     while (!left.isEmpty() && System.nanoTime() < until) {

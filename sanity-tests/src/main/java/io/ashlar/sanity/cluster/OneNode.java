@@ -43,10 +43,12 @@ public final class OneNode {
     return volume;
   }
 
-  public void release(CsiVolume volume) throws InterruptedException {
+  /** Deletes the volume for good. */
+  public void release(CsiVolume volume) throws IOException, InterruptedException {
     volume.unmount(NAME);
     volume.detach(NAME);
     volume.delete();
+    cluster.emptyTrash();
   }
 
   /**

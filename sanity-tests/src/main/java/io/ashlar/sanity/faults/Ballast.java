@@ -48,8 +48,9 @@ final class Ballast {
     volume.detach(node);
   }
 
-  void giveBack() throws InterruptedException {
+  void giveBack() throws IOException, InterruptedException {
     putAway();
     volume.delete();
+    cluster.emptyTrash();
   }
 }

@@ -93,6 +93,7 @@ final class BackupToolTest extends BlockScenario {
     source.detach("node1");
     source.deleteSnapshot(snapshot);
     source.delete();
+    site.emptyTrash();
     for (String node : NODES) {
       await("the source has left " + node, () -> !new Copies(site, source.id()).isOn(node));
     }

@@ -165,6 +165,7 @@ final class ProtectionTest {
         .containsExactly(backup);
     assertThatThrownBy(() -> export("target", "orders")).hasMessageContainingAll("forked", backup);
     real.delete();
+    east.emptyTrash();
     east.assertFails("forked", "backup ls shop/orders");
 
     assertThatThrownBy(() -> CsiVolume.create(east, claim("orders", "orders-2")))
@@ -204,6 +205,7 @@ final class ProtectionTest {
         () -> shell("find %s -name 'rewound.*[0-9]'", original).contains(first.id()));
     first.deleteSnapshot(snapshot);
     first.delete();
+    east.emptyTrash();
 
     Files.move(original, work.resolve("copy"));
     east.ashlar("backup target set copy file://%s/copy --read-only", work);
@@ -270,6 +272,7 @@ final class ProtectionTest {
     assertThat(read(west, files)).isEqualTo(good);
     files.deleteSnapshot(snapshot);
     files.delete();
+    west.emptyTrash();
   }
 
   @Test
@@ -318,6 +321,7 @@ final class ProtectionTest {
     assertThat(east.get("/events").findValuesAsText("reason")).contains("TrashPurged");
     unmountAndDetach(busy, NODE);
     busy.delete();
+    east.emptyTrash();
   }
 
   /**
@@ -348,6 +352,7 @@ final class ProtectionTest {
     assertThat(west.get("/events").findValuesAsText("reason")).contains("TrashPurged");
     unmountAndDetach(waiting, NODE);
     waiting.delete();
+    west.emptyTrash();
   }
 
   /** The controller measures growth over 1.5 seconds, so its rate is zero after two such spans. */

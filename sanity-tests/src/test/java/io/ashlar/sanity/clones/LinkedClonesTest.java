@@ -97,6 +97,7 @@ final class LinkedClonesTest {
     assertShared("node2", "after a restart");
 
     image.delete();
+    cluster.emptyTrash();
     cluster.addNode();
     cluster.act("poweroff", "node2");
     assertShared("node3", "after a replacement");
@@ -173,6 +174,7 @@ final class LinkedClonesTest {
     CsiVolume clone = cluster.linkedClone("clone", middle);
     image.delete();
     middle.delete();
+    cluster.emptyTrash();
 
     String export = cluster.attach(clone);
     clone.takeSnapshot("before");

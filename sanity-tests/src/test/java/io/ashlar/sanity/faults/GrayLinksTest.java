@@ -109,7 +109,7 @@ final class GrayLinksTest {
     assertThat(cluster.cli("status"))
         .contains("node3 (10.77.0.3:7434)", "(MTU 9000) are dropped", "Raise the MTU");
     assertThat(cluster.cli("node", "get", "node1")).contains("node2 ok, round trip");
-    cluster.cli("volume", "create", "new", "--size", "16M");
+    cluster.cli("volume", "create", "new", "--size", "16M", "replicas=1");
     cluster.awaitReplicas("new", "node1", "node2");
     assertThat(data.fails()).isFalse();
     cluster.act("heal", "node3");

@@ -111,7 +111,7 @@ final class StorageNetworkTest {
         .contains("ashlar_node_unreachable_peers{node=\"node3\"} 2");
     assertThatThrownBy(() -> cluster.cli("volume", "attach", "idle", "node3"))
         .hasMessageContaining("over the storage network");
-    cluster.cli("volume", "create", "new", "--size", "16M");
+    cluster.cli("volume", "create", "new", "--size", "16M", "replicas=1");
     cluster.awaitReplicas("new", "node1", "node2");
     cluster.awaitReplicas("pair", "node1", "node2");
     assertThat(pair.fails()).isFalse();

@@ -217,6 +217,7 @@ final class DependencyFaultsTest {
     volume.unmount(node);
     volume.detach(node);
     volume.delete();
+    cluster.emptyTrash();
   }
 
   /**

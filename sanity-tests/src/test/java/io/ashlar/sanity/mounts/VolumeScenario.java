@@ -69,6 +69,7 @@ abstract class VolumeScenario {
   /** The controller learns with a heartbeat that the previous test has freed the pool. */
   @BeforeEach
   void awaitFreeSpace() throws Throwable {
+    cluster.emptyTrash();
     eventually(() -> new PodVolume(cluster, claim(CsiVolume.BLOCK, MIB).build()).delete());
   }
 

@@ -181,6 +181,7 @@ final class MonitoringTest {
     large.unmount("node2");
     large.detach("node2");
     large.delete();
+    cluster.emptyTrash();
   }
 
   @Test

@@ -55,13 +55,22 @@ public final class NodeOperations {
     int replicas = Candidates.of(List.of(node), volumes).getFirst().copies();
     long attached = volumes.stream().filter(it -> it.usedBy(node.id())).count();
     if (replicas > 0 || attached > 0) {
+      List<String> trashed =
+          volumes.stream()
+              .filter(it -> it.trashed() && it.membership().memberOn(node.id()).isPresent())
+              .map(it -> it.id().toString())
+              .toList();
       throw new RefusedException(
           Kind.WRONG_STATE,
           "node %s is in use (replicas: %d, attached volumes: %d): drain it, delete the pods that"
-              + " use those volumes, or delete the volumes whose only replica is there",
+              + " use those volumes, or delete the volumes whose only replica is there%s",
           name,
           replicas,
-          attached);
+          attached,
+          trashed.isEmpty()
+              ? ""
+              : ". Volumes in the trash count until they are purged: ashlar trash purge "
+                  + String.join(" ", trashed));
     }
     if (cluster.nodes().disks().isInAdoption(node.id())) {
       throw new RefusedException(
