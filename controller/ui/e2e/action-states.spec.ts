@@ -329,8 +329,8 @@ test("an action on many volumes skips hidden ones, and retries only its failures
   }
   expect(changes.map((it) => it.replace(/\d{8}-\d{6}/, "TIME"))).toEqual([
     'PATCH /volumes/vol-db1 {"parameters":{"ashlar.io/replicas":"0"}}',
-    'POST /snapshots {"name":"db1-TIME","volume":"vol-db1"}',
-    'POST /backups {"name":"db1-TIME","target":"offsite","volumes":["vol-db1"]}',
+    'POST /snapshots {"name":"db1-TIME-voldb1","volume":"vol-db1"}',
+    'POST /backups {"name":"db1-TIME-voldb1","target":"offsite","volumes":["vol-db1"]}',
     'POST /demotions {"volumes":["vol-db1"]}',
   ]);
 });

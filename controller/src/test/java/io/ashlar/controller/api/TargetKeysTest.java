@@ -11,6 +11,10 @@ import io.ashlar.controller.kubernetes.ClusterKeySecret;
 import io.ashlar.internal.text.KeyLines;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -56,8 +60,32 @@ final class TargetKeysTest {
     return target.text("state") + " " + target.text("message");
   }
 
-  private static void deleteKey() {
-    cluster.chart.admin.secrets().inNamespace("ashlar").withName("ashlar-cluster-key").delete();
+  /** Lifts the chart's guard first, as its refusal advises. */
+  private static void deleteKey() throws Exception {
+    KubernetesClient admin = cluster.chart.admin;
+    await(
+        () -> {
+          for (String kind : List.of("AshlarVolume", "AshlarBackupTarget")) {
+            var records = admin.genericKubernetesResources("ashlar.io/v1alpha1", kind);
+            for (var record : records.list().getItems()) {
+              records
+                  .withName(record.getMetadata().getName())
+                  .patch(
+                      PatchContext.of(PatchType.JSON_MERGE),
+                      "{\"metadata\":{\"annotations\":{\"ashlar.io/allow-deletion\":\"true\"}}}");
+            }
+          }
+          try {
+            admin.secrets().inNamespace("ashlar").withName("ashlar-cluster-key").delete();
+            return true;
+          } catch (KubernetesClientException refused) {
+            // The API server's admission cache lags behind the annotations.
+            if (refused.getCode() != 403) {
+              throw refused;
+            }
+            return false;
+          }
+        });
   }
 
   private static List<String> reminders() throws Exception {
