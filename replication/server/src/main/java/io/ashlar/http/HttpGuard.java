@@ -2,7 +2,6 @@ package io.ashlar.http;
 
 import io.ashlar.guard.Newcomers;
 import io.ashlar.guard.RareLog;
-import io.ashlar.net.Bugs;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.Executors;
@@ -44,9 +43,7 @@ final class HttpGuard implements Connection.Listener, RequestLog, AutoCloseable 
     }
     server.setRequestLog(this);
     server.setAttribute(HttpGuard.class.getName(), this);
-    var _ =
-        clock.scheduleAtFixedRate(
-            Bugs.repeatable(this::look), LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+    var _ = clock.scheduleAtFixedRate(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
   }
 
   @Override

@@ -167,7 +167,7 @@ final class ReleasedClusterTest {
   @Test
   void authorityAndJoinTokenStayValid() throws Exception {
     Path join = cluster.folder(NODE).resolve("join");
-    JsonNode issued = cluster.call("POST", "/nodes/" + NODE + "/token", Map.of());
+    JsonNode issued = cluster.call("POST", "/nodes/" + NODE + "/token?ttl=never", Map.of());
     assertThat(join.resolve("token")).hasContent(issued.path("token").asText());
     assertThat(join.resolve("ca.crt")).hasContent(issued.path("authority").asText());
   }
