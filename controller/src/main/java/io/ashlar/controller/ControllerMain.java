@@ -2,7 +2,7 @@ package io.ashlar.controller;
 
 import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.grpc.GrpcLog;
-import io.ashlar.net.Bugs;
+import io.ashlar.guard.ThreadFailures;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -17,7 +17,7 @@ public final class ControllerMain {
 
   public static void main(String[] args) throws InterruptedException {
     GrpcLog.install();
-    Bugs.haltOnUncaughtErrors();
+    ThreadFailures.haltOnErrors();
     int code = run(args);
     if (code != 0) {
       System.exit(code);

@@ -2,7 +2,7 @@ package io.ashlar.controller;
 
 import io.ashlar.controller.internal.trust.Authorities;
 import io.ashlar.controller.tls.CertificateAuthority;
-import io.ashlar.net.Bugs;
+import io.ashlar.guard.ThreadFailures;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsIdentity;
 import io.ashlar.tls.TlsNames;
@@ -39,7 +39,7 @@ final class OwnCertificate implements AutoCloseable {
     this.tls = new Tls(identity());
     var _ =
         timer.scheduleWithFixedDelay(
-            Bugs.repeatable(this::renewIfDue),
+            ThreadFailures.repeatable(this::renewIfDue),
             look.toMillis(),
             look.toMillis(),
             TimeUnit.MILLISECONDS);

@@ -4,6 +4,7 @@ import io.ashlar.control.internal.network.ListenAddress;
 import io.ashlar.disk.DiskInUseException;
 import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.grpc.GrpcLog;
+import io.ashlar.guard.ThreadFailures;
 import io.ashlar.net.Bugs;
 import io.ashlar.node.agent.ClusterFeatureLevel;
 import io.ashlar.node.disk.DiskOrdersDamagedException;
@@ -36,7 +37,7 @@ public final class NodeMain {
       Tls.prepare(); // before the options are read, which takes as long
     }
     GrpcLog.install();
-    Bugs.haltOnUncaughtErrors();
+    ThreadFailures.haltOnErrors(Bugs::halt);
     int code = run(args);
     if (code != 0) {
       System.exit(code);

@@ -1,5 +1,6 @@
 package io.ashlar.net;
 
+import io.ashlar.guard.ThreadFailures;
 import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.internal.Internal;
 import java.util.function.Consumer;
@@ -13,7 +14,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Bugs {
   private static final Logger LOG = LoggerFactory.getLogger(Bugs.class);
-  private static final int EXIT_CODE = 70;
 
   private static volatile Consumer<Throwable> beforeHalt = _ -> {};
 
@@ -32,7 +32,7 @@ public final class Bugs {
       LOG.error("event=bug where={}{} the process ends", where, culprit, cause);
       beforeHalt.accept(cause);
     } finally {
-      Runtime.getRuntime().halt(EXIT_CODE); // logging fails without memory
+      Runtime.getRuntime().halt(ThreadFailures.EXIT_CODE); // logging fails without memory
     }
   }
 
@@ -46,37 +46,6 @@ public final class Bugs {
         halt(where, failure);
       }
     }
-  }
-
-  /**
-   * Makes a daemon end when any thread dies of an {@link Error}: it would otherwise linger without
-   * that thread. A stack overflow harms only its own request, which a client may have crafted.
-   */
-  public static void haltOnUncaughtErrors() {
-    Thread main = Thread.currentThread();
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          haltIfOutOfMemory(thread.getName(), failure);
-          if (failure instanceof Error && !(failure instanceof StackOverflowError)) {
-            halt(thread.getName(), failure);
-          }
-          LOG.error("event=thread_failed thread={}", thread.getName(), failure);
-          if (thread.equals(main)) {
-            System.exit(1); // the other threads would keep the state directory locked
-          }
-        });
-  }
-
-  /** For a scheduled executor, which would end the repetitions at a failure, and tell nobody. */
-  public static Runnable repeatable(Runnable task) {
-    return () -> {
-      try {
-        task.run();
-      } catch (RuntimeException | Error failure) {
-        Thread thread = Thread.currentThread();
-        thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
-      }
-    };
   }
 
   /** Netty would only log what a task throws, and go on with a machine that is half changed. */

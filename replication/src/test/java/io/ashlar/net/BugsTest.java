@@ -2,6 +2,7 @@ package io.ashlar.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.guard.ThreadFailures;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -11,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class BugsTest {
   /** Reports a failure without exhausting any memory. */
   public static void main(String[] args) throws Exception {
-    Bugs.haltOnUncaughtErrors();
+    ThreadFailures.haltOnErrors();
     switch (args[0]) {
       case "memory" ->
           Bugs.haltIfOutOfMemory("test", new CompletionException(new OutOfMemoryError("direct")));
@@ -20,7 +21,7 @@ final class BugsTest {
       case "stack" -> Thread.ofVirtual().start(throwing(new StackOverflowError())).join();
       default -> {
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
-          timer.submit(Bugs.repeatable(throwing(new NoClassDefFoundError()))).get();
+          timer.submit(ThreadFailures.repeatable(throwing(new NoClassDefFoundError()))).get();
         }
       }
     }

@@ -2,9 +2,9 @@ package io.ashlar.controller.kubernetes;
 
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Events.Notice;
+import io.ashlar.guard.ThreadFailures;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.net.Bugs;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.ObjectReference;
@@ -53,7 +53,9 @@ final class KubernetesEvents implements Events.Sink, AutoCloseable {
   KubernetesEvents(KubernetesClient client, Bindings bindings) {
     this.client = client;
     this.bindings = bindings;
-    var _ = timer.scheduleWithFixedDelay(Bugs.repeatable(this::flush), 1, 1, TimeUnit.SECONDS);
+    var _ =
+        timer.scheduleWithFixedDelay(
+            ThreadFailures.repeatable(this::flush), 1, 1, TimeUnit.SECONDS);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.ashlar.controller.kubernetes;
 
 import io.ashlar.controller.orchestrator.ClaimUsers;
-import io.ashlar.net.Bugs;
+import io.ashlar.guard.ThreadFailures;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -32,7 +32,9 @@ public final class PodsByClaim implements ClaimUsers, AutoCloseable {
 
   public PodsByClaim(KubernetesClient client) {
     this.client = client;
-    var _ = timer.scheduleWithFixedDelay(Bugs.repeatable(this::stopIfIdle), 1, 1, TimeUnit.MINUTES);
+    var _ =
+        timer.scheduleWithFixedDelay(
+            ThreadFailures.repeatable(this::stopIfIdle), 1, 1, TimeUnit.MINUTES);
   }
 
   @Override

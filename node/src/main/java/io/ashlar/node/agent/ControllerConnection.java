@@ -9,7 +9,7 @@ import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.control.v1.StoreAge;
 import io.ashlar.control.v1.VolumesGrpc;
-import io.ashlar.net.Bugs;
+import io.ashlar.guard.ThreadFailures;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -82,7 +82,7 @@ final class ControllerConnection implements AutoCloseable {
   ControllerConnection start() {
     var _ =
         heart.scheduleWithFixedDelay(
-            Bugs.repeatable(this::beat), 0, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+            ThreadFailures.repeatable(this::beat), 0, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
     return this;
   }
 

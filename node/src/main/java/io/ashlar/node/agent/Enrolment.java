@@ -8,9 +8,9 @@ import io.ashlar.control.v1.IssueRequest;
 import io.ashlar.control.v1.TrustReport;
 import io.ashlar.control.v1.TrustUpdate;
 import io.ashlar.guard.RareLog;
+import io.ashlar.guard.ThreadFailures;
 import io.ashlar.internal.text.TextFiles;
 import io.ashlar.model.NodeId;
-import io.ashlar.net.Bugs;
 import io.ashlar.node.trust.internal.NodeTrust;
 import io.ashlar.node.trust.internal.PrivateFiles;
 import io.ashlar.tls.Pem;
@@ -103,7 +103,10 @@ public final class Enrolment implements AutoCloseable, HeartbeatListener {
     use(tls.identity());
     var _ =
         timer.scheduleWithFixedDelay(
-            Bugs.repeatable(this::check), 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+            ThreadFailures.repeatable(this::check),
+            0,
+            CHECK_INTERVAL.toSeconds(),
+            TimeUnit.SECONDS);
   }
 
   public Tls tls() {

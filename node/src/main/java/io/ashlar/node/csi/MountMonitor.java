@@ -1,8 +1,8 @@
 package io.ashlar.node.csi;
 
 import io.ashlar.guard.RareLog;
+import io.ashlar.guard.ThreadFailures;
 import io.ashlar.model.VolumeId;
-import io.ashlar.net.Bugs;
 import io.ashlar.node.mount.DeviceUsers;
 import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
@@ -51,7 +51,7 @@ final class MountMonitor implements AutoCloseable {
   void start() {
     var _ =
         timer.scheduleWithFixedDelay(
-            Bugs.repeatable(this::refresh), 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
+            ThreadFailures.repeatable(this::refresh), 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
   /** The volumes with a dead published target, each with a reason. */

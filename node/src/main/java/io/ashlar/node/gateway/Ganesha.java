@@ -2,8 +2,8 @@ package io.ashlar.node.gateway;
 
 import io.ashlar.control.v1.ShareClient;
 import io.ashlar.control.v1.ShareView;
+import io.ashlar.guard.ThreadFailures;
 import io.ashlar.model.VolumeId;
-import io.ashlar.net.Bugs;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.ShareLayout;
 import io.ashlar.sys.NetworkNamespace;
@@ -67,7 +67,7 @@ final class Ganesha {
     this.journal = new JournalCommitter(ShareLayout.export(mountPoint).getParent());
     var _ =
         thread.scheduleWithFixedDelay(
-            Bugs.repeatable(this::supervise), 0, 200, TimeUnit.MILLISECONDS);
+            ThreadFailures.repeatable(this::supervise), 0, 200, TimeUnit.MILLISECONDS);
   }
 
   boolean isServing() {

@@ -3,8 +3,8 @@ package io.ashlar.node.gateway;
 import io.ashlar.control.HostPort;
 import io.ashlar.control.internal.network.ListenAddress;
 import io.ashlar.guard.RareLog;
+import io.ashlar.guard.ThreadFailures;
 import io.ashlar.model.NodeId;
-import io.ashlar.net.Bugs;
 import io.ashlar.node.disk.Remedies;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -76,7 +76,7 @@ public final class GatewayMain implements Callable<Integer> {
   private GatewayMain() {}
 
   public static void main(String[] arguments) {
-    Bugs.haltOnUncaughtErrors();
+    ThreadFailures.haltOnErrors();
     System.exit(
         new CommandLine(new GatewayMain())
             .registerConverter(NodeId.class, NodeId::new)

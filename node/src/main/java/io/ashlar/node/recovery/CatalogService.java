@@ -8,7 +8,7 @@ import io.ashlar.control.v1.PutCatalogReply;
 import io.ashlar.disk.FileDisk;
 import io.ashlar.env.Disk;
 import io.ashlar.guard.RareLog;
-import io.ashlar.net.Bugs;
+import io.ashlar.guard.ThreadFailures;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.store.StoreFormat;
@@ -60,7 +60,7 @@ public final class CatalogService extends CatalogGrpc.CatalogImplBase implements
     this.loop = loop;
     var _ =
         thread.scheduleWithFixedDelay(
-            Bugs.repeatable(this::maintain),
+            ThreadFailures.repeatable(this::maintain),
             MAINTENANCE_SECONDS,
             MAINTENANCE_SECONDS,
             TimeUnit.SECONDS);

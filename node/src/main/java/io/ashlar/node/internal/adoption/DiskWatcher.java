@@ -1,7 +1,7 @@
 package io.ashlar.node.internal.adoption;
 
 import io.ashlar.guard.RareLog;
-import io.ashlar.net.Bugs;
+import io.ashlar.guard.ThreadFailures;
 import io.ashlar.node.pool.DiskChanges;
 import io.ashlar.node.pool.internal.AttachedClaim;
 import io.ashlar.node.pool.internal.DeclaredDisks;
@@ -68,7 +68,7 @@ public final class DiskWatcher implements AutoCloseable {
   public void start() {
     var _ =
         thread.scheduleWithFixedDelay(
-            Bugs.repeatable(this::look), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            ThreadFailures.repeatable(this::look), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void look() {

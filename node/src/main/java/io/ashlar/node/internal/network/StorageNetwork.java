@@ -6,11 +6,11 @@ import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NetworkReport;
 import io.ashlar.control.v1.NodeAddress;
 import io.ashlar.guard.RareLog;
+import io.ashlar.guard.ThreadFailures;
 import io.ashlar.internal.network.LocalAddress;
 import io.ashlar.internal.network.NetworkSelector;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.net.Bugs;
 import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.gateway.GatewayFiles;
 import java.io.IOException;
@@ -95,7 +95,7 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
     LOG.info("event=replication_listening address={}", listening);
     var _ =
         thread.scheduleWithFixedDelay(
-            Bugs.repeatable(() -> round(server, advertise)),
+            ThreadFailures.repeatable(() -> round(server, advertise)),
             0,
             ROUND.toMillis(),
             TimeUnit.MILLISECONDS);
