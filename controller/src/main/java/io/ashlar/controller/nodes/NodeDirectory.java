@@ -1,5 +1,6 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.controller.internal.disks.ClaimedPools;
 import io.ashlar.controller.internal.disks.DiskRegistry;
 import io.ashlar.controller.internal.drain.Drains;
@@ -496,6 +497,10 @@ public final class NodeDirectory implements NodeLiveness {
   @Internal
   public boolean isGone(Member member) {
     return isDeleted(member.node()) && !claims.follows(member);
+  }
+
+  void reportPools(NodeId node, HeartbeatRequest heartbeat) {
+    poolNotices.report(node, heartbeat, clock.nanos());
   }
 
   @Override

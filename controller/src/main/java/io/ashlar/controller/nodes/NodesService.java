@@ -203,7 +203,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     if (known) {
       nodes.faults().report(caller, request.getProblemsList());
       nodes.observations().quarantines().report(caller, request.getQuarantinesList());
-      nodes.poolNotices.report(caller, request);
+      nodes.reportPools(caller, request);
       reportNetwork(caller, request);
       reportFlushes(caller, request);
       if (!request.hasInventoryVersion() || request.getInventoryVersion() != 0) {

@@ -4,6 +4,7 @@ import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.PoolName;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.model.NodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,11 +18,16 @@ import java.util.function.Predicate;
  * Thread-safe.
  */
 final class PoolNotices {
+  /** Until a node's replicas are surveyed again, those of a disk that has returned look lost. */
+  private static final Duration SURVEY_DELAY = Duration.ofSeconds(15);
+
   private final Map<NodeId, List<PoolName>> filling = new ConcurrentSkipListMap<>();
   private final Map<NodeId, Set<String>> inMemory = new ConcurrentHashMap<>();
-  private final Map<NodeId, Set<String>> withLostDisks = new ConcurrentHashMap<>();
+  private final Map<NodeId, LostDisks> withLostDisks = new ConcurrentHashMap<>();
 
-  void report(NodeId node, HeartbeatRequest heartbeat) {
+  private record LostDisks(Set<String> pools, long instance, long seenNanos) {}
+
+  void report(NodeId node, HeartbeatRequest heartbeat, long nowNanos) {
     List<PoolName> pools =
         ControlMapping.pools(heartbeat.getPoolsList()).stream()
             .filter(PoolState::isAboutToFill)
@@ -30,8 +36,23 @@ final class PoolNotices {
     filling.compute(node, (_, _) -> pools.isEmpty() ? null : pools);
     Set<String> onTmpfs = Set.copyOf(heartbeat.getPoolsInMemoryList());
     inMemory.compute(node, (_, _) -> onTmpfs.isEmpty() ? null : onTmpfs);
-    Set<String> incomplete = Set.copyOf(heartbeat.getPoolsWithLostDisksList());
-    withLostDisks.compute(node, (_, _) -> incomplete.isEmpty() ? null : incomplete);
+    withLostDisks.compute(node, (_, old) -> lostDisks(old, heartbeat, nowNanos));
+  }
+
+  /** Null if there are none. A daemon that is starting does not know yet. */
+  private static LostDisks lostDisks(LostDisks old, HeartbeatRequest heartbeat, long nowNanos) {
+    Set<String> pools = Set.copyOf(heartbeat.getPoolsWithLostDisksList());
+    if (!pools.isEmpty()) {
+      return new LostDisks(pools, heartbeat.getInstance(), nowNanos);
+    }
+    if (old == null) {
+      return null;
+    }
+    boolean isStarting = heartbeat.hasInventoryVersion() && heartbeat.getInventoryVersion() == 0;
+    if (isStarting || heartbeat.getInstance() != old.instance) {
+      return new LostDisks(old.pools, heartbeat.getInstance(), nowNanos);
+    }
+    return nowNanos - old.seenNanos < SURVEY_DELAY.toNanos() ? old : null;
   }
 
   void forget(NodeId node) {
@@ -41,7 +62,8 @@ final class PoolNotices {
   }
 
   boolean hasLostDisk(NodeId node, String pool) {
-    return withLostDisks.getOrDefault(node, Set.of()).contains(pool);
+    LostDisks lost = withLostDisks.get(node);
+    return lost != null && lost.pools.contains(pool);
   }
 
   List<PoolName> filling(Predicate<NodeId> reachable) {
