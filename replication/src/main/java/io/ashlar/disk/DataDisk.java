@@ -7,6 +7,7 @@ import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Readiness;
 import io.ashlar.env.Timers;
+import io.ashlar.internal.partition.PoolPartition;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.store.DiskIdentity;

@@ -3,6 +3,7 @@ package io.ashlar.disk;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.disk.internal.DiskLabel;
 import io.ashlar.env.Disk;
+import io.ashlar.internal.partition.PoolPartition;
 import io.ashlar.store.DiskIdentity;
 import io.ashlar.store.DiskInspection;
 import io.ashlar.store.ReplicaStore.Callback;
@@ -40,13 +41,6 @@ public final class DiskImage implements Disk {
       throws IOException {
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
       return DiskInspection.inspect(new DiskImage(path, file), pool, data, out);
-    }
-  }
-
-  /** Whether its store lies in a partition of its own making. */
-  public static boolean isPartitioned(Path path) throws IOException {
-    try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
-      return new DiskImage(path, file).marginBytes > 0;
     }
   }
 

@@ -13,6 +13,7 @@ import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Offload;
 import io.ashlar.env.Readiness;
+import io.ashlar.internal.partition.PoolPartition;
 import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.sys.AsyncIo.Operation;

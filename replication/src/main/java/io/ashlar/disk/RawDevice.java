@@ -1,5 +1,6 @@
 package io.ashlar.disk;
 
+import io.ashlar.internal.partition.PoolPartition;
 import io.ashlar.sys.FileDescriptorIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -123,7 +123,10 @@ public record Targets(BackupContext context) {
   /** Forgets the target; its backups stay in the repository. */
   public void delete(String name) {
     Versioned<TargetRecord> stored = get(name);
-    requireUnused(name);
+    // The backups to a lost target have stopped already, and its deletion lets a copy take over.
+    if (stored.value().available() || stored.value().pending()) {
+      requireUnused(name);
+    }
     keepKey(name, stored.value());
     if (!records().delete(stored)) {
       throw changed(name);

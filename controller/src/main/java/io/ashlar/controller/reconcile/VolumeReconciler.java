@@ -121,7 +121,7 @@ public final class VolumeReconciler {
     if (kept instanceof Step.Again || operations.expanding().isEmpty()) {
       return kept;
     }
-    return Step.sooner(expansion.step(volume), kept);
+    return Step.sooner(kept, expansion.step(volume));
   }
 
   private Step reconcileReplicas(Versioned<VolumeRecord> volume) {

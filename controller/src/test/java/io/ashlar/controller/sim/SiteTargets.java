@@ -112,6 +112,7 @@ final class SiteTargets {
 
   /** As the guide says for a target that is lost for good. */
   void replaceHome() {
+    awaitListings();
     delete(home);
     boolean promotes = !working().isEmpty() && site.world.random.nextBoolean();
     home = promotes ? site.world.pick(working()) : site.newName("target");

@@ -3,8 +3,7 @@ package io.ashlar.node.disk;
 import static io.ashlar.internal.sysfs.Sysfs.attribute;
 import static io.ashlar.internal.sysfs.Sysfs.entries;
 
-import io.ashlar.disk.DiskImage;
-import io.ashlar.disk.PoolPartition;
+import io.ashlar.internal.partition.PoolPartition;
 import io.ashlar.internal.sysfs.DeviceStack;
 import io.ashlar.model.ParameterType;
 import io.ashlar.node.disk.internal.DiskTraits;
@@ -82,7 +81,7 @@ final class Devices {
       return event.lines().anyMatch(("PARTNAME=" + PoolPartition.NAME)::equals);
     }
     try {
-      return DiskImage.isPartitioned(node(entry.toRealPath().getParent()));
+      return PoolPartition.isOn(node(entry.toRealPath().getParent()));
     } catch (IOException unreadable) {
       return false;
     }

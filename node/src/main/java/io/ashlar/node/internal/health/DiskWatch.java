@@ -4,8 +4,8 @@ import io.ashlar.control.v1.Disk;
 import io.ashlar.control.v1.DiskTiming;
 import io.ashlar.control.v1.HostShortage;
 import io.ashlar.control.v1.SmartHealth;
-import io.ashlar.disk.DiskImage;
 import io.ashlar.env.Clock;
+import io.ashlar.internal.partition.PoolPartition;
 import io.ashlar.internal.progress.DependencyProblem;
 import io.ashlar.internal.progress.DependencyProblem.Condition;
 import io.ashlar.internal.progress.DependencyProblem.Kind;
@@ -135,8 +135,7 @@ final class DiskWatch {
   private void readSmart() {
     try {
       if (!Files.isRegularFile(path)) {
-        looksBlank =
-            IS_TALOS && DeviceSelection.isPlainDisk(path) && !DiskImage.isPartitioned(path);
+        looksBlank = IS_TALOS && DeviceSelection.isPlainDisk(path) && !PoolPartition.isOn(path);
         List<Path> disks = DeviceSelection.physicalDisks(path);
         smartByDisk.keySet().retainAll(disks);
         for (Path disk : disks) {

@@ -1,8 +1,10 @@
-package io.ashlar.disk;
+package io.ashlar.internal.partition;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 
 /**
  * Where the store lies on a partitioned disk: between its first and its last MiB. Two markers
@@ -24,19 +26,26 @@ public final class PoolPartition {
   private PoolPartition() {}
 
   /** The whole device, as opposed to the part that the store sees. */
-  interface Device {
+  public interface Device {
     void read(long offsetBytes, ByteBuffer into) throws IOException;
   }
 
   /** The same, open for writing. */
-  interface WritableDevice extends Device {
+  public interface WritableDevice extends Device {
     void write(long offsetBytes, ByteBuffer from) throws IOException;
 
     void sync() throws IOException;
   }
 
+  /** Whether this disk has the partition. Takes no lock. */
+  public static boolean isOn(Path disk) throws IOException {
+    try (FileChannel file = FileChannel.open(disk)) {
+      return marginOf((offset, into) -> file.read(into, offset), file.size()) > 0;
+    }
+  }
+
   /** {@link #MARGIN_BYTES} if the device is partitioned, and otherwise 0. */
-  static int marginOf(Device device, long deviceBytes) throws IOException {
+  public static int marginOf(Device device, long deviceBytes) throws IOException {
     if (deviceBytes <= 2L * MARGIN_BYTES) {
       return 0;
     }
@@ -60,7 +69,7 @@ public final class PoolPartition {
   /**
    * Discards the content. A crash after the first sync leaves a blank disk or a blank partition.
    */
-  static void create(WritableDevice device, long deviceBytes) throws IOException {
+  public static void create(WritableDevice device, long deviceBytes) throws IOException {
     ByteBuffer zeros = aligned(2 * MARGIN_BYTES);
     device.write(0, zeros.duplicate());
     device.write((deviceBytes & -PAGE_BYTES) - zeros.capacity(), zeros.duplicate());
@@ -77,8 +86,8 @@ public final class PoolPartition {
    *
    * @return whether anything was written
    */
-  static boolean ensureTable(WritableDevice device, long deviceBytes, int sectorBytes, long diskId)
-      throws IOException {
+  public static boolean ensureTable(
+      WritableDevice device, long deviceBytes, int sectorBytes, long diskId) throws IOException {
     Gpt table = new Gpt(deviceBytes, sectorBytes, MARGIN_BYTES, NAME, diskId);
     ByteBuffer backup = table.backup();
     boolean wrote = ensure(device, deviceBytes - backup.capacity(), backup);

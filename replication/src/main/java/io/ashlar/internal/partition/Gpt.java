@@ -1,4 +1,4 @@
-package io.ashlar.disk;
+package io.ashlar.internal.partition;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
