@@ -325,8 +325,10 @@ final class AdoptionScenario {
     }
     stepsUntilCrash = 0;
     runInShortRounds(Duration.ofSeconds(20));
-    if (automatic && world.claims.stream().allMatch(it -> next.of(it.volume.id).isEmpty())) {
-      // The rebuilds were faster, so the old node may have been forgotten without an adoption.
+    if (automatic
+        && world.records().stream().allMatch(it -> it.membership().memberOn(next.id).isEmpty())) {
+      // The rebuilds were faster, so the old node may have been forgotten without an adoption, even
+      // if the adopter had opened the disks before it went down.
       world.count("adoptions_overtaken");
       next.adoption.attach(List.of());
       next.adoption.format(next.adoption.own.isEmpty() ? 1 : 0);

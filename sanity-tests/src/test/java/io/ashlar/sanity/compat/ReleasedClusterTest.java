@@ -364,6 +364,9 @@ final class ReleasedClusterTest {
       for (int i = 0; i < expected.size(); i++) {
         assertContains(path + "[" + i + "]", actual.get(i), expected.get(i));
       }
+    } else if (path.endsWith(".provisionedBytes")) {
+      // From 0.9.0, the node with the one volume in the trash does not count it.
+      assertThat(expected.asLong() - actual.asLong()).as(path).isIn(0L, FixtureWorkload.SIZE);
     } else if (!VOLATILE.contains(path.substring(path.lastIndexOf('.') + 1))) {
       assertThat(actual.asText()).as(path).isEqualTo(expected.asText());
     }
