@@ -156,7 +156,7 @@ public final class Repository {
 
   /** Creates a repository with this key unless there is one, which may have another key. */
   public static void createEncrypted(ObjectStore store, String keyId, WrappedKey wrapped) {
-    if (keyId(store).isPresent()) {
+    if (marked(store).isPresent() || keyId(store).filter(String::isEmpty).isPresent()) {
       return;
     }
     RepositoryKeys keys = new RepositoryKeys(store);
