@@ -295,13 +295,27 @@ final class ClaimLife {
     }
   }
 
+  /** If the claim stays pending for a choice, its message must offer the wanted backup. */
+  private VolumeId provisionCopy(ModelSite other, BackupRecord backup) {
+    Map<String, String> chosen = Map.of("ashlar.io/restore-point", backup.id());
+    try {
+      return other.provision(name, rehearsed ? chosen : Map.of());
+    } catch (RefusedException pending) {
+      Violation.require(
+          pending.getMessage().contains("began without the data")
+              && pending.getMessage().contains("ashlar.io/restore-point=" + backup.id()),
+          "a claim stays pending: %s",
+          pending.getMessage());
+      timeline.note("restore_points_chosen", pending.getMessage());
+      return other.provision(name, chosen);
+    }
+  }
+
   /** Another cluster restores the claim, writes to it, and backs it up to the same target. */
   void rehearse(ModelSite other) {
     BackupRecord backup = site.backUp(volume);
     other.movers.unmounted = !rehearsed && site.world.random.nextInt(3) == 0;
-    VolumeId copy =
-        other.provision(
-            name, rehearsed ? Map.of("ashlar.io/restore-point", backup.id()) : Map.of());
+    VolumeId copy = provisionCopy(other, backup);
     other.expect(copy, other.movers.unmounted ? 0 : token, "in another cluster");
     if (other.movers.unmounted) {
       other.movers.unmounted = false;

@@ -28,7 +28,7 @@ final class PolicyChecks {
   /**
    * @param day on which the run was due
    */
-  private record Point(int number, String day) {}
+  private record Point(int number, String day, String run) {}
 
   private final ModelSite site;
   private final ModelTarget target;
@@ -113,7 +113,10 @@ final class PolicyChecks {
         : inGrace.getOrDefault(volume, List.of());
   }
 
-  /** One point of each of the newest days. A restored store repeats a day's run. */
+  /**
+   * The last run of each of the newest days. A restored store repeats a run: under its name if that
+   * happens at once, and otherwise as a later run.
+   */
   private List<Point> promised(List<Point> all) {
     List<Point> newestFirst =
         all.stream().sorted(Comparator.comparingInt(Point::number).reversed()).toList();
@@ -129,14 +132,17 @@ final class PolicyChecks {
             days.stream()
                 .map(
                     day ->
-                        newestFirst.stream().filter(it -> it.day.equals(day)).toList().getLast()))
+                        all.stream()
+                            .filter(it -> it.day.equals(day))
+                            .max(Comparator.comparing(Point::run).thenComparing(it -> -it.number))
+                            .orElseThrow()))
         .distinct()
         .toList();
   }
 
   private Stream<Point> point(String itsName, int number) {
     return itsName.startsWith(name + "-")
-        ? Stream.of(new Point(number, itsName.split("-")[1]))
+        ? Stream.of(new Point(number, itsName.split("-")[1], itsName))
         : Stream.empty();
   }
 
