@@ -48,7 +48,7 @@ public final class ThreadFailures {
     return false;
   }
 
-  /** For a scheduled executor, which would end the repetitions at a failure, and tell nobody. */
+  /** Wraps a periodic task, which a scheduled executor would cancel silently at a failure. */
   public static Runnable repeatable(Runnable task) {
     return () -> {
       try {

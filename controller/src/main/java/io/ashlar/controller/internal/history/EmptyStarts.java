@@ -21,8 +21,8 @@ public record EmptyStarts(ClaimHistory history) {
           .thenComparingLong(Branch::tipMillis);
 
   /**
-   * The earlier volumes whose data this one lacks without anybody's choice, oldest first. All but
-   * the first began without their predecessor's data too.
+   * The earlier volumes whose data this one lacks although no user chose that, oldest first. All
+   * but the first began without their predecessor's data too.
    */
   public List<Branch> passedOverBy(Branch latest) {
     List<Branch> earlier =
