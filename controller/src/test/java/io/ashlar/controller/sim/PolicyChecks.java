@@ -134,7 +134,8 @@ final class PolicyChecks {
                     day ->
                         all.stream()
                             .filter(it -> it.day.equals(day))
-                            .max(Comparator.comparing(Point::run).thenComparing(it -> -it.number))
+                            .max(
+                                Comparator.comparing(Point::run).thenComparingInt(it -> -it.number))
                             .orElseThrow()))
         .distinct()
         .toList();
