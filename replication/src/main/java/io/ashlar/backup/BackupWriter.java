@@ -5,7 +5,6 @@ import io.ashlar.backup.internal.BulkSource;
 import io.ashlar.backup.internal.ScratchSpace;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Snapshot;
-import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -73,7 +72,6 @@ public final class BackupWriter {
   }
 
   /** Lets it read scattered blocks in disk order. The packs stay the same. */
-  @Internal
   public BackupWriter inDiskOrder(BulkSource sameSnapshot, ScratchSpace scratch) {
     bulk = Optional.of(new PackReader.Bulk(sameSnapshot, scratch));
     return this;

@@ -3,7 +3,6 @@ package io.ashlar.backup;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.backup.internal.ReadLease;
-import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,7 +87,6 @@ public final class Pruner {
   }
 
   /** Deletes a finished backup, and leaves its garbage to the volume's next {@link #delete}. */
-  @Internal
   public static void deleteWithoutSweep(Repository repository, String volume, String backup) {
     require(Manifest.isId(backup), "invalid backup id '%s'", backup);
     VolumeObjects objects = repository.of(volume);

@@ -8,7 +8,6 @@ import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.seal.DataKey;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -68,7 +67,6 @@ public final class Repository {
   }
 
   /** The same repository, for scans and deletions that need not read unchanged documents again. */
-  @Internal
   public Repository caching(DocumentCache documents) {
     return new Repository(store, cipher, featureLevel, documents, unmarked);
   }

@@ -9,7 +9,6 @@ import io.ashlar.env.Readiness;
 import io.ashlar.env.Timers;
 import io.ashlar.internal.partition.PoolPartition;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.DiskIdentity;
 import io.ashlar.store.DiskInspection;
 import io.ashlar.store.LogStore;
@@ -113,13 +112,11 @@ public final class DataDisk implements AutoCloseable {
   }
 
   /** The LSN that opening the disk would recover. Changes nothing. Blocking. */
-  @Internal
   public long lastLsn() throws IOException {
     return judged(() -> DiskInspection.lastLsn(disk, pool));
   }
 
   /** See {@link StoreFormat#relabel}. Blocking. */
-  @Internal
   public void relabel(NodeId node) throws IOException {
     StoreFormat.relabel(disk, pool, node);
   }

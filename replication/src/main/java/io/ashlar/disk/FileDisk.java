@@ -14,7 +14,6 @@ import io.ashlar.env.Disk;
 import io.ashlar.env.Offload;
 import io.ashlar.env.Readiness;
 import io.ashlar.internal.partition.PoolPartition;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.sys.AsyncIo.Operation;
 import io.ashlar.sys.Errno;
@@ -397,7 +396,6 @@ public final class FileDisk implements Disk {
   }
 
   @Override
-  @Internal
   public boolean writesInPlace(ByteBuffer buffer) {
     return buffer.remaining() >= IN_PLACE_BYTES_MIN
         && buffer.isDirect()
@@ -405,7 +403,6 @@ public final class FileDisk implements Disk {
   }
 
   @Override
-  @Internal
   public void writeVectored(long offsetBytes, ByteBuffer[] parts, Callback done) {
     long at = offsetBytes;
     for (ByteBuffer part : parts) {

@@ -1,12 +1,11 @@
 package io.ashlar.env;
 
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Internal;
 
 /** Opens links to the replication servers of nodes. Loop thread only. */
 public interface Connector<M> {
   /** The reason in {@code closed} if the node's kernel has refused the connection. */
-  @Internal String REFUSED = "connection refused";
+  String REFUSED = "connection refused";
 
   /** The handler hears {@code opened} or {@code closed} later, never inside this call. */
   void connect(NodeId node, Link.Handler<M> handler);
@@ -15,7 +14,6 @@ public interface Connector<M> {
    * Continues a link that {@link Link#detach} has returned. The handler hears {@code opened} or
    * {@code closed}.
    */
-  @Internal
   default void adopt(Link<M> detached, Link.Handler<M> handler) {
     throw new UnsupportedOperationException("This connector adopts no links");
   }

@@ -1,6 +1,5 @@
 package io.ashlar.env;
 
-import io.ashlar.model.internal.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -47,19 +46,16 @@ public interface Disk extends AutoCloseable {
   void write(long offsetBytes, ByteBuffer from, Callback done);
 
   /** Whether a {@link #writeVectored} of this buffer is possible, and cheaper than copying it. */
-  @Internal
   default boolean writesInPlace(ByteBuffer buffer) {
     return false;
   }
 
   /** One write of the parts in order, if the disk {@link #writesInPlace}. */
-  @Internal
   default void writeVectored(long offsetBytes, ByteBuffer[] parts, Callback done) {
     throw new UnsupportedOperationException("This disk takes no vectored writes");
   }
 
   /** The bytes that remain in all the parts. */
-  @Internal
   static int lengthOf(ByteBuffer[] parts) {
     int bytes = 0;
     for (ByteBuffer part : parts) {

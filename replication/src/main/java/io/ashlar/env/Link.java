@@ -1,6 +1,5 @@
 package io.ashlar.env;
 
-import io.ashlar.model.internal.Internal;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -35,7 +34,6 @@ public interface Link<M> {
    *
    * @param then gets the link to adopt; nothing if it is closed or has unsent data, and so stays
    */
-  @Internal
   default void detach(Consumer<Optional<Link<M>>> then) {
     throw new UnsupportedOperationException("This link cannot change its loop");
   }

@@ -1,6 +1,5 @@
 package io.ashlar.model;
 
-import io.ashlar.model.internal.Internal;
 
 /**
  * A block of a volume, or of one of its snapshots, in one number. The blocks of the volume itself
@@ -21,17 +20,15 @@ public final class Address {
   private static final long BLOCK_MASK = (1L << SNAPSHOT_SHIFT) - 1;
 
   /** Releases before feature level 7 know no higher snapshot number. */
-  @Internal public static final int TAG_MAX = (1 << 23) - 1;
+  public static final int TAG_MAX = (1 << 23) - 1;
 
   private Address() {}
 
-  @Internal
   public static int tag(int snapshot) {
     return snapshot & TAG_MAX;
   }
 
   /** Whether the address is in the snapshot with this number, or for 0 in the volume. */
-  @Internal
   public static boolean isIn(long address, int snapshot) {
     return snapshot(address) == tag(snapshot);
   }

@@ -1,7 +1,6 @@
 package io.ashlar.model;
 
 import io.ashlar.model.internal.Durability;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachment;
 import io.ashlar.model.internal.RollbackProgress;
 import java.util.ArrayList;
@@ -260,12 +259,10 @@ public record Membership(
   }
 
   /** What the replicas are known to have synced. */
-  @Internal
   public Durability durable() {
     return durability.orElse(Durability.NONE);
   }
 
-  @Internal
   public Membership withDurable(Durability next) {
     return new Membership(
         lineage,
@@ -411,7 +408,6 @@ public record Membership(
         Optional.empty());
   }
 
-  @Internal
   public Membership withRollbackProgress(RollbackProgress progress) {
     return new Membership(
         lineage,

@@ -2,7 +2,6 @@ package io.ashlar.model;
 
 import io.ashlar.model.internal.AdoptionRules;
 import io.ashlar.model.internal.Durability;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.ReplicaVersions;
 import io.ashlar.model.internal.ResumeToken;
 import java.util.ArrayList;
@@ -219,7 +218,6 @@ public final class MembershipRecovery {
   }
 
   /** Whether a copy that the record lists as in sync lacks what the record shows (I40). */
-  @Internal
   public static boolean wentBack(Copy copy, Membership record) {
     return ReplicaEvidence.contradicts(record, copy);
   }

@@ -1,6 +1,5 @@
 package io.ashlar.model;
 
-import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.ResyncMarks;
 import java.util.Optional;
 
@@ -35,7 +34,7 @@ public record ReplicaMeta(
     long durableVersion,
     Spread spread,
     Optional<CloneSource> source,
-    @Internal long flushedVersion) {
+    long flushedVersion) {
 
   /** Of a replica that has had no flush notice. */
   public ReplicaMeta(
@@ -228,7 +227,6 @@ public record ReplicaMeta(
   }
 
   /** Only grows. */
-  @Internal
   public ReplicaMeta withFlushedVersion(long next) {
     return new ReplicaMeta(
         volume,

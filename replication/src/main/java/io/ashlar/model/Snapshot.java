@@ -2,7 +2,6 @@ package io.ashlar.model;
 
 import static io.ashlar.model.Invariants.check;
 
-import io.ashlar.model.internal.Internal;
 
 /**
  * A snapshot of a volume is a version: it holds, of every block, what had the highest version up to
@@ -23,7 +22,6 @@ public record Snapshot(
   }
 
   /** Whether a snapshot can have this number. The {@link Address} tag 0 is the volume's. */
-  @Internal
   public static boolean isNumber(long number) {
     return number > 0 && number <= NUMBER_MAX && Address.tag((int) number) != 0;
   }

@@ -2,7 +2,6 @@ package io.ashlar.model;
 
 import static io.ashlar.model.Invariants.check;
 
-import io.ashlar.model.internal.Internal;
 
 /**
  * The version of a block: an epoch and a sequence, kept as a plain {@code long} because there is
@@ -21,7 +20,7 @@ public final class Version {
   public static final long SEQUENCE_MAX = 1L << (SEQUENCE_BITS - 1);
 
   /** The first reserve epoch. Releases before feature level 7 know only the epochs below it. */
-  @Internal public static final int RESERVE_EPOCH = 1 << 23;
+  public static final int RESERVE_EPOCH = 1 << 23;
 
   private static final int RESERVE_SEQUENCE_BITS = 21;
   private static final long RESERVE_START = Long.MAX_VALUE - SEQUENCE_MAX + 1;
@@ -42,7 +41,6 @@ public final class Version {
   }
 
   /** A coordinator that reaches this sequence takes the next epoch. */
-  @Internal
   public static long sequenceMax(int epoch) {
     return sequences(epoch) / 2;
   }

@@ -2,7 +2,6 @@ package io.ashlar.net;
 
 import io.ashlar.guard.ThreadFailures;
 import io.ashlar.internal.quarantine.Culprit;
-import io.ashlar.model.internal.Internal;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +19,6 @@ public final class Bugs {
   private Bugs() {}
 
   /** The listener gets the cause of a halt, on the thread that failed. It must return soon. */
-  @Internal
   public static void beforeHalt(Consumer<Throwable> listener) {
     beforeHalt = listener;
   }

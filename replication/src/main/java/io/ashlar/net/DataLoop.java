@@ -4,7 +4,6 @@ import io.ashlar.env.Offload;
 import io.ashlar.env.Readiness;
 import io.ashlar.env.StallDetector;
 import io.ashlar.env.Timers;
-import io.ashlar.model.internal.Internal;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.DefaultSelectStrategyFactory;
@@ -80,7 +79,6 @@ public final class DataLoop implements Timers, Offload, Executor, Readiness, Aut
     execute(() -> threadId = Thread.currentThread().threadId());
   }
 
-  @Internal
   public String name() {
     return name;
   }
@@ -88,7 +86,6 @@ public final class DataLoop implements Timers, Offload, Executor, Readiness, Aut
   /**
    * Its CPU time without busy polling, which would make any active loop look saturated. Any thread.
    */
-  @Internal
   public long busyNanos() {
     long cpuNanos =
         threadId == 0 ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(threadId);

@@ -4,7 +4,6 @@ import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Connector;
 import io.ashlar.env.Link;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.net.internal.LinkProbe;
 import io.ashlar.net.internal.ReplicaGate;
 import io.ashlar.tls.Tls;
@@ -130,7 +129,6 @@ public final class NettyTransport implements Connector<Message> {
   }
 
   @Override
-  @Internal
   public void adopt(Link<Message> detached, Link.Handler<Message> handler) {
     ((NettyLink) detached).attach(loop.group().next(), pool, handler);
   }

@@ -1,6 +1,5 @@
 package io.ashlar.protocol;
 
-import io.ashlar.model.internal.Internal;
 
 /**
  * Counters of one coordinator instance, for metrics and the simulation's summary. Loop thread only.
@@ -23,7 +22,7 @@ public final class CoordinatorCounters {
   public long rollbackPositionBytes;
 
   /** Blocks that a rollback has read from its snapshot. */
-  @Internal public long rollbackBlocksRead;
+  public long rollbackBlocksRead;
 
   public long readsOverlappingWrites;
   public long uncertainSwaps;

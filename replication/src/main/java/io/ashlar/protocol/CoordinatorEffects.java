@@ -9,7 +9,6 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.wire.Message;
 
@@ -55,13 +54,11 @@ public interface CoordinatorEffects {
   }
 
   /** That of the volume's replica on this node, if it has one. */
-  @Internal
   default BulkBudget bulkBudget() {
     return BulkBudget.NONE;
   }
 
   /** Whether this node's daemon is about to stop. */
-  @Internal
   default boolean isNodeStopping() {
     return false;
   }

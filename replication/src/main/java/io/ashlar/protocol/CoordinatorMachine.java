@@ -12,7 +12,6 @@ import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.ComparisonProgress;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachRules;
 import io.ashlar.model.internal.ReplicaVersions;
 import io.ashlar.protocol.comparison.internal.ReplicaComparison;
@@ -216,7 +215,6 @@ public final class CoordinatorMachine {
   }
 
   /** A version that every in-sync replica has durably reached; none until serving starts. */
-  @Internal
   public long flushedVersion() {
     return flushes.flushed();
   }
@@ -317,7 +315,6 @@ public final class CoordinatorMachine {
    * Serves a later attachment of its node in the same epoch, or none. The caller has flushed and
    * ended its sessions, and has seen the new attachment in a record that names this coordinator.
    */
-  @Internal
   public void reassign(OptionalLong next, long time) {
     generation = next;
     recordMayHaveChanged(time);
@@ -373,7 +370,6 @@ public final class CoordinatorMachine {
   }
 
   /** Whether it serves, and every in-sync replica responds in time and has renewed its lease. */
-  @Internal
   public boolean isConnected() {
     long now = context.now();
     for (MemberLink link : members.all()) {

@@ -5,7 +5,6 @@ import io.ashlar.model.CloneSource;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Source;
 import java.util.List;
@@ -23,7 +22,6 @@ public interface ReplicaEffects {
   void log(VolumeId volume, String event);
 
   /** The cluster feature level in force. */
-  @Internal
   default int featureLevel() {
     return FeatureLevel.FIRST;
   }
@@ -49,7 +47,6 @@ public interface ReplicaEffects {
   }
 
   /** The monotonic clock, for durations that end in a callback. */
-  @Internal
   default long nanos() {
     return 0;
   }

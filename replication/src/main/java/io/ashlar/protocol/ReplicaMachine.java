@@ -6,7 +6,6 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.env.Link;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.internal.CloneLink;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.internal.QueueTimer;
 import io.ashlar.protocol.internal.StopNotice;
 import io.ashlar.protocol.replica.BlockIo;
@@ -127,13 +126,11 @@ public final class ReplicaMachine {
   }
 
   /** The highest version that this replica was told to be applied at all in-sync members. */
-  @Internal
   public long watermark() {
     return blockIo.watermark();
   }
 
   /** The highest version that this replica was told to be synced at all in-sync members. */
-  @Internal
   public long flushedVersion() {
     return blockIo.flushedVersion();
   }
@@ -185,7 +182,6 @@ public final class ReplicaMachine {
   }
 
   /** Precedes {@link #shutDown} in a graceful exit, so that no coordinator waits for a timeout. */
-  @Internal
   public void announceStop() {
     sessions.sendToCoordinators(StopNotice.MESSAGE);
   }

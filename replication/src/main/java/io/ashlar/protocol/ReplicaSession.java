@@ -8,7 +8,6 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.internal.Allowance;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.internal.IoClass;
@@ -129,7 +128,6 @@ public final class ReplicaSession {
    * Grants the credit for one write from the reserve of a full pool: for any overwrite, and for a
    * limited number of new blocks. The response carries the credit, whether or not it has grown.
    */
-  @Internal
   public void grantFromReserve(Sweep.Reserve request) {
     long end = Blocks.blocksIn(store.meta().sizeBytes());
     if (from == null || request.firstBlock() > end - request.blocks()) {

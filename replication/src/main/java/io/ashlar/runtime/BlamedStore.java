@@ -7,7 +7,6 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.IoClass;
@@ -127,7 +126,6 @@ record BlamedStore(ReplicaStore store, Culprit culprit) implements ReplicaStore 
   }
 
   @Override
-  @Internal
   public long snapshotStoredBytes() {
     return store.snapshotStoredBytes();
   }
@@ -174,13 +172,11 @@ record BlamedStore(ReplicaStore store, Culprit culprit) implements ReplicaStore 
   }
 
   @Override
-  @Internal
   public boolean isBusyWithOthers() {
     return store.isBusyWithOthers();
   }
 
   @Override
-  @Internal
   public long deviceLatencyNanos() {
     return store.deviceLatencyNanos();
   }

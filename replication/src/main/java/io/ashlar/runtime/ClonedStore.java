@@ -14,7 +14,6 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ExtentVersions;
@@ -147,13 +146,11 @@ final class ClonedStore implements ReplicaStore {
   }
 
   @Override
-  @Internal
   public boolean isBusyWithOthers() {
     return own.isBusyWithOthers();
   }
 
   @Override
-  @Internal
   public long deviceLatencyNanos() {
     return own.deviceLatencyNanos();
   }
@@ -535,7 +532,6 @@ final class ClonedStore implements ReplicaStore {
     own.noteProgress(watermark, durableVersion);
   }
 
-  @Internal
   @Override
   public void noteFlushed(long version) {
     own.noteFlushed(version);
@@ -587,7 +583,6 @@ final class ClonedStore implements ReplicaStore {
   }
 
   @Override
-  @Internal
   public long snapshotStoredBytes() {
     return own.snapshotStoredBytes();
   }

@@ -9,7 +9,6 @@ import io.ashlar.env.Rng;
 import io.ashlar.env.Timers;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.Timing;
 import io.ashlar.wire.Message;
 import java.util.ArrayDeque;
@@ -87,7 +86,6 @@ public record NodePorts(
    * @param loops all volume loops, including this one
    * @param hysteresis the least number of requests between two moves of a connection
    */
-  @Internal
   public NodePorts spreadingOver(
       List<? extends Timers> loops, List<? extends Connector<Message>> connectors, int hysteresis) {
     if (loops.size() == 1) {

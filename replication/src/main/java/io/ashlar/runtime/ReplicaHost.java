@@ -13,7 +13,6 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.CloneLink;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.ReplicaEffects;
 import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.protocol.ReplicaSession;
@@ -124,13 +123,11 @@ public final class ReplicaHost {
    * The machines of these replicas never start, and no request changes or deletes them. They stay
    * listed, and keep the snapshots that they read as clones. Call before {@link #start}.
    */
-  @Internal
   public void quarantine(Predicate<VolumeId> volumes) {
     quarantined = volumes;
   }
 
   /** Whether the replica is quarantined, or is a clone that reads one which is. */
-  @Internal
   public boolean isQuarantined(VolumeId volume) {
     return quarantined.test(volume) || clones.readsQuarantined(volume);
   }
@@ -219,7 +216,6 @@ public final class ReplicaHost {
   }
 
   /** Any thread. */
-  @Internal
   public int featureLevel() {
     return featureLevel.getAsInt();
   }
@@ -598,7 +594,6 @@ public final class ReplicaHost {
    * From now on this node's coordinators wait out the timeout of a peer that stops, so that a
    * shutdown of the whole cluster evicts no replica. Any thread.
    */
-  @Internal
   public void prepareNodeStop() {
     nodeStopping.set(true);
   }

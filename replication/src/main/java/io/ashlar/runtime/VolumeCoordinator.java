@@ -18,7 +18,6 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.ComparisonProgress;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.CoordinatorState;
@@ -134,7 +133,6 @@ public final class VolumeCoordinator implements BlockDevice {
   }
 
   /** {@link CoordinatorMachine#reassign}. */
-  @Internal
   public void reassign(OptionalLong generation) {
     machine.reassign(generation, now());
   }
@@ -169,7 +167,6 @@ public final class VolumeCoordinator implements BlockDevice {
     return Math.max(0, wait.endsAt() - now());
   }
 
-  @Internal
   public VolumeId volume() {
     return volume;
   }

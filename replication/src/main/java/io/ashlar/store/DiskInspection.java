@@ -6,7 +6,6 @@ import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.model.ReplicaMeta;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
@@ -77,7 +76,6 @@ public final class DiskInspection {
   }
 
   /** The LSN that recovery would reach. Reads only the log since the last checkpoint. */
-  @Internal
   public static long lastLsn(Disk disk, PayloadPool pool) throws IOException {
     Recovery found = Recovery.run(new OverlayDisk(disk), pool, CACHE_BYTES);
     found.cache().stop();

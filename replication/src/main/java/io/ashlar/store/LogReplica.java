@@ -13,7 +13,6 @@ import io.ashlar.model.Version;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ExtentsCallback;
 import io.ashlar.store.ReplicaStore.ReadCallback;
@@ -112,7 +111,6 @@ public final class LogReplica implements ReplicaStore {
     }
   }
 
-  @Internal
   @Override
   public void noteFlushed(long version) {
     if (content.noteFlushed(version)) {
@@ -364,13 +362,11 @@ public final class LogReplica implements ReplicaStore {
   }
 
   @Override
-  @Internal
   public boolean isBusyWithOthers() {
     return io.isBusyWithOthers();
   }
 
   @Override
-  @Internal
   public long deviceLatencyNanos() {
     return io.deviceLatencyNanos();
   }
@@ -398,7 +394,6 @@ public final class LogReplica implements ReplicaStore {
     readKept(first, count, IoOwner.COPY, done);
   }
 
-  @Internal
   public void readKept(long first, int count, IoOwner reader, ReadCallback done) {
     state.lookUpIn(
         content.map(Address.snapshot(first)),
@@ -478,7 +473,6 @@ public final class LogReplica implements ReplicaStore {
     new LayerLookup(state, io, extent, sinceVersion, done).start(owner.scheduler());
   }
 
-  @Internal
   @Override
   public void positions(long firstBlock, BiConsumer<Result, BlockPositions> done) {
     state.lookUp(
@@ -501,7 +495,6 @@ public final class LogReplica implements ReplicaStore {
     return new BlockPositions(pages, owner.scheduler().device().requestCost().pagesForPlanning());
   }
 
-  @Internal
   @Override
   public BulkBudget bulkBudget() {
     return owner.bulkBudget();
@@ -528,7 +521,6 @@ public final class LogReplica implements ReplicaStore {
   }
 
   @Override
-  @Internal
   public long snapshotStoredBytes() {
     long units = content.maps().stream().mapToLong(VolumeMap::storedUnits).sum();
     return units * NodeWord.UNIT_BYTES - storedBytes();

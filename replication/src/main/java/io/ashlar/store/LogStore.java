@@ -7,7 +7,6 @@ import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.StoreEngine.Space;
 import io.ashlar.store.engine.Engine;
@@ -119,7 +118,6 @@ public final class LogStore implements StoreEngine {
   }
 
   /** Every later recovery of this disk reaches this LSN. A copy that does not is outdated. */
-  @Internal
   public long durableLsn() {
     return engine.durableLsn();
   }
@@ -196,7 +194,6 @@ public final class LogStore implements StoreEngine {
   }
 
   /** Like {@link #park}, but the store keeps working. */
-  @Internal
   public void checkpointIfChanged(Runnable done) {
     engine.checkpointIfChanged(() -> timers.after(0, done));
   }

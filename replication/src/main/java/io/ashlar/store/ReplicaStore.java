@@ -8,7 +8,6 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.DiskScheduler;
 import io.ashlar.store.internal.IoClass;
@@ -88,7 +87,6 @@ public interface ReplicaStore {
   void noteProgress(long watermark, long durableVersion);
 
   /** Like {@link #noteProgress}, for {@link ReplicaMeta#flushedVersion}. */
-  @Internal
   default void noteFlushed(long version) {}
 
   /**
@@ -103,7 +101,6 @@ public interface ReplicaStore {
   }
 
   /** Like {@link #peek}, without the blocks that a clone reads from its source. */
-  @Internal
   default void peekOwn(long firstBlock, int count, ReadCallback done) {
     peek(firstBlock, count, done);
   }
@@ -163,7 +160,6 @@ public interface ReplicaStore {
   long snapshotBlocks();
 
   /** What those blocks take on the disks, after compression. */
-  @Internal
   default long snapshotStoredBytes() {
     return snapshotBlocks() * Blocks.BLOCK_BYTES;
   }
@@ -213,13 +209,11 @@ public interface ReplicaStore {
   }
 
   /** Whether other volumes use one of its disks, and that device responds promptly. */
-  @Internal
   default boolean isBusyWithOthers() {
     return false;
   }
 
   /** The highest {@link MonitoredDisk#latencyNanos} of the replica's disks. */
-  @Internal
   default long deviceLatencyNanos() {
     return 0;
   }
@@ -313,13 +307,11 @@ public interface ReplicaStore {
    *
    * @param firstBlock the address of the extent's first block, in the volume or a snapshot
    */
-  @Internal
   default void positions(long firstBlock, BiConsumer<Result, BlockPositions> done) {
     peek(firstBlock, 1, (result, _) -> done.accept(result, BlockPositions.none()));
   }
 
   /** The memory for reading or writing this replica out of address order. */
-  @Internal
   default BulkBudget bulkBudget() {
     return BulkBudget.NONE;
   }

@@ -5,7 +5,6 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.Superblock;
 import io.ashlar.store.format.SuperblockPair;
@@ -94,7 +93,6 @@ public final class StoreFormat {
    * Gives a formatted disk to another node. A crash leaves either label, and a repetition completes
    * the change.
    */
-  @Internal
   public static void relabel(Disk disk, PayloadPool pool, NodeId node) throws IOException {
     for (int copy = 0; copy < 2; copy++) {
       SuperblockPair pair = SuperblockPair.read(disk, pool);

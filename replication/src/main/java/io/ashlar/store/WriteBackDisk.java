@@ -7,7 +7,6 @@ import io.ashlar.env.Disk;
 import io.ashlar.env.Offload;
 import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.WriteBackBuffer.Entry;
 import io.ashlar.store.WriteBackBuffer.Unflushed;
@@ -230,13 +229,11 @@ public final class WriteBackDisk implements Disk {
   }
 
   @Override
-  @Internal
   public boolean writesInPlace(ByteBuffer buffer) {
     return disk.writesInPlace(buffer);
   }
 
   @Override
-  @Internal
   public void writeVectored(long offsetBytes, ByteBuffer[] parts, Callback done) {
     if (failure != 0) {
       completeLater(done);

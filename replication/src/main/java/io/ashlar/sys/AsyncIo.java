@@ -1,6 +1,5 @@
 package io.ashlar.sys;
 
-import io.ashlar.model.internal.Internal;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -164,7 +163,6 @@ public final class AsyncIo implements AutoCloseable {
   }
 
   /** As {@link #prepare}. A sync has no part, and only a write has several. */
-  @Internal
   public void prepareVectored(
       Operation operation, int fd, ByteBuffer[] parts, long offset, long data) {
     int index = prepared;

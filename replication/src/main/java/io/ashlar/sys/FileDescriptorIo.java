@@ -1,7 +1,6 @@
 package io.ashlar.sys;
 
 import com.sun.jna.Native;
-import io.ashlar.model.internal.Internal;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
@@ -65,7 +64,6 @@ public final class FileDescriptorIo {
   }
 
   /** Writes all parts in order, with one request if it can. Returns 0 or an errno. */
-  @Internal
   public static int writeVectored(int fd, ByteBuffer[] parts, long offset) {
     long written = 0;
     if (parts.length > 1) {

@@ -1,7 +1,6 @@
 package io.ashlar.sys;
 
 import com.sun.jna.Native;
-import io.ashlar.model.internal.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -70,13 +69,11 @@ public final class GenericNetlink {
   }
 
   /** Whether this kernel's family has the attribute. It may silently ignore others. */
-  @Internal
   public boolean hasAttribute(int type) {
     return type <= lastAttribute;
   }
 
   /** Whether the kernel has close_range(2), which {@link #requestDetached} needs. */
-  @Internal
   public static boolean canDetach() {
     return Syscalls.call(CLOSE_RANGE, LAST_DESCRIPTOR, LAST_DESCRIPTOR, 0, 0, 0) == 0;
   }

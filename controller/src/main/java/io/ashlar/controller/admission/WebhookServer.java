@@ -3,7 +3,6 @@ package io.ashlar.controller.admission;
 import io.ashlar.controller.internal.drain.EvictionProbes;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.http.GuardedHttp;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.tls.TlsIdentity;
 import io.javalin.http.Context;
 import java.io.IOException;
@@ -80,7 +79,6 @@ public final class WebhookServer implements AutoCloseable {
   }
 
   /** From now on, a rollout may not stop the daemon of a node that has a stalled disk. */
-  @Internal
   public void guardDaemons(Predicate<String> hasStalledDisk) {
     daemons = new DaemonGuard(hasStalledDisk);
   }

@@ -25,7 +25,6 @@ import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.internal.Internal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -62,7 +61,6 @@ public record Backups(BackupContext context) {
    *
    * @param group the name under which they were requested
    */
-  @Internal
   public void createTaken(
       Request request, String group, Function<VolumeRecord, String> hookFailure) {
     request.volumes().forEach(it -> Exclusion.require(it, Exclusion.Request.BACKUP));
@@ -87,7 +85,6 @@ public record Backups(BackupContext context) {
   /**
    * @param role see {@link Manifest#role}
    */
-  @Internal
   public List<BackupRecord> create(Request request, String role) {
     List<VolumeRecord> volumes =
         request.volumes().stream().sorted(Comparator.comparing(VolumeRecord::id)).toList();
@@ -149,7 +146,6 @@ public record Backups(BackupContext context) {
     }
   }
 
-  @Internal
   public static String nameFor(String name, VolumeRecord volume) {
     return name + "-" + volume.id().value().split("-")[2];
   }
@@ -219,7 +215,6 @@ public record Backups(BackupContext context) {
    *
    * @param ofFinal whether that backup is final. Only then may other standbys follow this volume.
    */
-  @Internal
   public void createBaseline(VolumeRecord volume, VolumeSnapshot taken, boolean ofFinal) {
     Restore restore = RestoreChanges.of(volume);
     String applied = restore.applied().orElseThrow().backup();
@@ -250,7 +245,6 @@ public record Backups(BackupContext context) {
                     .in(Phase.RUNNING, draft));
   }
 
-  @Internal
   public static void requireSame(BackupRecord backup, String volumeId, String target) {
     if (!backup.volumeId().equals(volumeId) || !backup.target().equals(target)) {
       throw new RefusedException(
@@ -348,7 +342,6 @@ public record Backups(BackupContext context) {
   }
 
   /** The backup then counts as not checked, and a drill that verifies it fails. */
-  @Internal
   public void cancelVerification(String id) {
     Versioned<BackupRecord> stored = context.catalog().byId(id).orElseThrow(() -> gone(id));
     BackupRecord backup = stored.value();
@@ -364,7 +357,6 @@ public record Backups(BackupContext context) {
   }
 
   /** It counts as failed, so the next backup is drilled. Its scratch volume is then deleted. */
-  @Internal
   public void cancelDrill(String id) {
     context.wiring().drills().end(id, Rewind.CANCELLED);
     if (context.catalog().byId(id).filter(it -> it.value().drilling()).isPresent()) {
@@ -372,7 +364,6 @@ public record Backups(BackupContext context) {
     }
   }
 
-  @Internal
   public void verifyUnlessDamaged(String id) {
     context
         .catalog()
@@ -384,7 +375,6 @@ public record Backups(BackupContext context) {
                     : now);
   }
 
-  @Internal
   public static void requireReady(BackupRecord backup) {
     if (backup.phase() != Phase.READY) {
       throw new RefusedException(

@@ -28,7 +28,6 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.keys.WrappedKey;
-import io.ashlar.model.internal.Internal;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -46,10 +45,10 @@ import java.util.stream.Stream;
  * of its name, which makes creation idempotent; one found in a target is keyed by its id.
  */
 public final class Catalog implements AutoCloseable {
-  @Internal public final Records<BackupRecord> backups;
-  @Internal public final Records<TargetRecord> targets;
-  @Internal public final Records<ScheduleRecord> schedules;
-  @Internal public final Records<MirrorRecord> mirrors;
+  public final Records<BackupRecord> backups;
+  public final Records<TargetRecord> targets;
+  public final Records<ScheduleRecord> schedules;
+  public final Records<MirrorRecord> mirrors;
   public final RepositoryKeyCopies repositoryKeys;
   final HandOvers handOvers;
 
@@ -59,7 +58,7 @@ public final class Catalog implements AutoCloseable {
           CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap());
 
   /** By target, the era of the metadata store in which this controller last listed it. */
-  @Internal public final Map<String, Integer> listedEras = new ConcurrentHashMap<>();
+  public final Map<String, Integer> listedEras = new ConcurrentHashMap<>();
 
   final TargetChanges targetChanges = new TargetChanges();
   final SasExpiries sasExpiries = new SasExpiries();
@@ -127,7 +126,6 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** A consistent read. */
-  @Internal
   public Optional<Versioned<BackupRecord>> byId(String id) {
     return Manifest.isId(id)
         ? backups
@@ -137,7 +135,6 @@ public final class Catalog implements AutoCloseable {
         : Optional.empty();
   }
 
-  @Internal
   public void update(String id, UnaryOperator<BackupRecord> change) {
     byId(id)
         .ifPresent(
@@ -150,7 +147,6 @@ public final class Catalog implements AutoCloseable {
     return isLoaded() ? backups.cached().withTerm(term) : List.of();
   }
 
-  @Internal
   public List<BackupRecord> ofVolume(String volumeId) {
     return backups.cached().withTerm(volumeId).stream()
         .map(Versioned::value)
@@ -158,13 +154,11 @@ public final class Catalog implements AutoCloseable {
         .toList();
   }
 
-  @Internal
   public Stream<BackupRecord> ofVolume(String volumeId, String target) {
     return ofVolume(volumeId).stream().filter(it -> it.isIn(target));
   }
 
   /** The target to read the backup from, after this many failures. */
-  @Internal
   public String readableIn(BackupRecord backup, int failures) {
     return Locations.forReading(
         backup,
@@ -173,14 +167,12 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** Records that a target no longer holds the backup. False after a lost race. */
-  @Internal
   public boolean forget(Versioned<BackupRecord> stored, String target) {
     return Locations.without(stored.value(), target)
         .map(it -> backups.swap(stored, it).isPresent())
         .orElseGet(() -> backups.delete(stored));
   }
 
-  @Internal
   public List<BackupRecord> groupOf(BackupRecord member) {
     return backups.cached().withTerm(member.manifest().group()).stream()
         .map(Versioned::value)
@@ -189,14 +181,12 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** Good, like every other backup of its instant. */
-  @Internal
   public boolean isUsable(BackupRecord backup) {
     return backup.good()
         && groupOf(backup).stream().filter(BackupRecord::good).count()
             >= backup.manifest().groupSize();
   }
 
-  @Internal
   public Optional<BackupRecord> newest(
       String volumeId, String target, Predicate<BackupRecord> wanted) {
     return ofVolume(volumeId, target)
@@ -205,7 +195,6 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** What the volume's next backup builds on. */
-  @Internal
   public Optional<BackupRecord> base(String volumeId, String target) {
     return newest(volumeId, target, it -> it.good() && it.base() && it.target().equals(target));
   }
@@ -222,7 +211,6 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** The first backups of the volumes that have taken over from a final backup, oldest first. */
-  @Internal
   public List<BackupRecord> baselinesOf(String finalBackup) {
     return backups.cached().withTerm(finalBackup).stream()
         .map(Versioned::value)
@@ -240,12 +228,10 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** A consistent read. */
-  @Internal
   public Versioned<TargetRecord> target(String name) {
     return named(targets, "backup target", name);
   }
 
-  @Internal
   public static <T> Versioned<T> named(Records<T> records, String kind, String name) {
     requireName(kind, name);
     return records
@@ -254,7 +240,6 @@ public final class Catalog implements AutoCloseable {
             () -> new RefusedException(Kind.NOT_FOUND, "%s '%s' does not exist", kind, name));
   }
 
-  @Internal
   public static void requireName(String kind, String name) {
     require(
         name != null && name.matches("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?"),

@@ -12,7 +12,6 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.csi.v1.CreateVolumeRequest;
-import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -91,7 +90,6 @@ public record Restores(BackupContext context) {
   }
 
   /** Standbys that advance and are promoted together. */
-  @Internal
   public Mirrors mirrors() {
     return context.wiring().mirrors();
   }

@@ -20,7 +20,6 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.model.internal.Internal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +83,6 @@ public record Schedules(BackupContext context) {
   }
 
   /** See {@link RetentionState#observed}. */
-  @Internal
   public ScheduleRecord observed(ScheduleRecord schedule) {
     return records().allows(Feature.RETENTION_STATE)
         ? RetentionState.observed(
@@ -112,7 +110,6 @@ public record Schedules(BackupContext context) {
    * Makes the last run due again if it had a problem. A run is idempotent, so it takes only the
    * snapshots and backups that are missing. Also repeats the drills that have failed.
    */
-  @Internal
   public Versioned<ScheduleRecord> retry(String name) {
     context.wiring().drills().repeatFailed(name);
     return records()
@@ -162,13 +159,11 @@ public record Schedules(BackupContext context) {
     return takeable(matching(spec));
   }
 
-  @Internal
   public static List<VolumeRecord> takeable(List<VolumeRecord> matching) {
     return matching.stream().filter(it -> RestoreChanges.active(it).isEmpty()).toList();
   }
 
   /** Includes standbys and unfinished restores, which a run passes over. */
-  @Internal
   public List<VolumeRecord> matching(ScheduleSpec spec) {
     Set<VolumeId> claimed =
         spec.selectsClaims()
@@ -220,7 +215,6 @@ public record Schedules(BackupContext context) {
   }
 
   /** The names, other than patterns, that select nothing. */
-  @Internal
   public static List<String> unknown(ScheduleSpec spec, List<VolumeRecord> selected) {
     return spec.volumes().stream()
         .filter(

@@ -11,7 +11,6 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.model.internal.Internal;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -88,13 +87,11 @@ public record Targets(BackupContext context) {
    *
    * @param requester whose repeated call joins the listing, and does not start another
    */
-  @Internal
   public TargetRecord awaitListing(String name, String requester, Deadline deadline) {
     return awaitListings(List.of(name), requester, deadline).get(name);
   }
 
   /** The same for several targets, by name. */
-  @Internal
   public Map<String, TargetRecord> awaitListings(
       List<String> names, String requester, Deadline deadline) {
     Set<String> requested = context.catalog().listingRequestedFor;
@@ -173,7 +170,6 @@ public record Targets(BackupContext context) {
     }
   }
 
-  @Internal
   public void requireWritable(String name) {
     if (get(name).value().spec().readOnly()) {
       throw new RefusedException(

@@ -16,7 +16,6 @@ import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.internal.labels.IscsiExports;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
@@ -280,7 +279,6 @@ final class KubernetesClaimObjects implements ClaimObjects {
   }
 
   /** Also an export that is scaled to zero, because its initiators keep retrying. */
-  @Internal
   @Override
   public Optional<String> exportObstacle(VolumeRecord volume) {
     if (volume.spec().uses().stream().noneMatch(VolumeUse::block)) {

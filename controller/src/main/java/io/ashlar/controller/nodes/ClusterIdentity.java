@@ -8,7 +8,6 @@ import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.Records;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.StartRules;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -102,7 +101,6 @@ public final class ClusterIdentity {
   }
 
   /** On an operator's word; blocks. */
-  @Internal
   public void replace(String id) {
     var _ = records.update(KEY, _ -> new Named(id, true)).orElseThrow();
     settledId = id;

@@ -7,7 +7,6 @@ import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
-import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +59,6 @@ public final class Controllers implements AutoCloseable {
   }
 
   /** Whether the last beat reached the metadata store. */
-  @Internal
   public boolean storeResponds() {
     return storeResponds;
   }

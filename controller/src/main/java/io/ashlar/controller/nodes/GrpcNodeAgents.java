@@ -59,7 +59,6 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.ComparisonProgress;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsNames;
 import io.grpc.Channel;
@@ -373,13 +372,11 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
                 .sync(request));
   }
 
-  @Internal
   @Override
   public RepairReply repair(NodeId node, RepairRequest request) throws AgentException {
     return call(node, "repairing a file system", stub -> repairs(stub).advance(request));
   }
 
-  @Internal
   @Override
   public String repairOutput(NodeId node, VolumeId volume, long id) throws AgentException {
     RepairOutputRequest request =
@@ -394,7 +391,6 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
         .withDeadline(stub.getCallOptions().getDeadline());
   }
 
-  @Internal
   @Override
   public AdoptReply adopt(NodeId node, AdoptRequest request) throws AgentException {
     return call(

@@ -22,7 +22,6 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.ComparisonProgress;
-import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -193,20 +192,17 @@ public interface NodeAgents {
   }
 
   /** Starts or continues a file system repair on the node that has the volume attached. */
-  @Internal
   default RepairReply repair(NodeId node, RepairRequest request) throws AgentException {
     throw new AgentException(
         AgentException.Kind.REFUSED, node, "repairing a file system", "not supported", null);
   }
 
   /** What the tool of that repair has printed, if the node still has it. */
-  @Internal
   default String repairOutput(NodeId node, VolumeId volume, long id) throws AgentException {
     return "";
   }
 
   /** Has the node check, or take over, a pool of another node. */
-  @Internal
   default AdoptReply adopt(NodeId node, AdoptRequest request) throws AgentException {
     throw new AgentException(
         AgentException.Kind.REFUSED, node, "adopting disks", "not supported", null);

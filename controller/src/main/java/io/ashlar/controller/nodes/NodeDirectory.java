@@ -26,7 +26,6 @@ import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.model.internal.Internal;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -301,7 +300,6 @@ public final class NodeDirectory implements NodeLiveness {
     return poolCondition(member.node(), member.pool()) == PoolCondition.FAILED;
   }
 
-  @Internal
   public PoolCondition poolCondition(NodeId node, String diskClass) {
     if (!hasOnlyFailedPools(node) && !failedClasses(node).contains(diskClass)) {
       return PoolCondition.WORKING;
@@ -315,7 +313,6 @@ public final class NodeDirectory implements NodeLiveness {
   }
 
   /** Whether a call has failed because of the node, and not because of what it was asked to do. */
-  @Internal
   public boolean isAtFault(NodeId node, StatusRuntimeException failed) {
     return AgentStatus.isNodeFailure(failed, isReachable(node));
   }
@@ -366,7 +363,6 @@ public final class NodeDirectory implements NodeLiveness {
   }
 
   /** The epochs of the node's replicas were compared with the records. */
-  @Internal
   public void inventoryCompared(NodeId id) {
     if (awaitingInventory.remove(id)) {
       heardOut(id);
@@ -494,7 +490,6 @@ public final class NodeDirectory implements NodeLiveness {
   }
 
   @Override
-  @Internal
   public boolean isGone(Member member) {
     return isDeleted(member.node()) && !claims.follows(member);
   }
@@ -509,13 +504,11 @@ public final class NodeDirectory implements NodeLiveness {
   }
 
   /** Unreachable, with a pool that another node can take over. */
-  @Internal
   public boolean awaitsClaim(NodeId id) {
     return !isReachable(id) && claims.portable(id).isPresent();
   }
 
   /** Whether the replica's node is away, and its disk is expected within the grace period. */
-  @Internal
   public boolean isInTransit(Member member) {
     // A Node can be deleted before its last heartbeat has timed out.
     return (!isReachable(member.node()) || machine(member.node()).isEmpty())
@@ -527,7 +520,6 @@ public final class NodeDirectory implements NodeLiveness {
    * How much of its grace period an unreachable node has used. While a successor waits for its disk
    * the period counts half, because deleting a Node and moving a disk can take most of one.
    */
-  @Internal
   public Duration awaitedFor(NodeId id) {
     Duration away = unreachableFor(id);
     return away.isPositive() && claims.successorOf(id).filter(this::isReachable).isPresent()
@@ -587,25 +579,21 @@ public final class NodeDirectory implements NodeLiveness {
         .collect(Collectors.toSet());
   }
 
-  @Internal
   public Records<NodeRecord> records() {
     return records;
   }
 
   /** Which node has which disks. */
-  @Internal
   public DiskRegistry disks() {
     return disks;
   }
 
   /** Why nodes cannot start or register. */
-  @Internal
   public StartRefusals refusals() {
     return refusals;
   }
 
   /** The cluster of the node's data; empty if this controller does not know. */
-  @Internal
   public Optional<String> clusterOf(NodeId id) {
     return Optional.ofNullable(clusters.get(id));
   }
@@ -615,7 +603,6 @@ public final class NodeDirectory implements NodeLiveness {
   }
 
   /** Which pools are in claims. */
-  @Internal
   public ClaimedPools claims() {
     return claims;
   }

@@ -7,7 +7,6 @@ import io.ashlar.controller.state.internal.RecordedDisks;
 import io.ashlar.internal.labels.NodeLabel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ParameterType;
-import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +71,6 @@ public record NodeStatus(
     return record.pools().isEmpty() || isLabelledComputeOnly();
   }
 
-  @Internal
   public boolean isLabelledComputeOnly() {
     return label("ashlar.io/computeonly")
         .or(() -> label("ashlar.io/compute-only"))
@@ -105,7 +103,6 @@ public record NodeStatus(
   /**
    * Whether it has come back without a pool, so that a returning mount may hide its present one.
    */
-  @Internal
   public boolean mayHaveStandInPool() {
     return record.pools().stream()
         .anyMatch(it -> RecordedDisks.of(record).hasAbsentPool(it.name()));

@@ -26,7 +26,6 @@ import io.ashlar.controller.upgrade.FeatureGate;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.StartRules;
 import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
@@ -97,7 +96,6 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
   }
 
   /** Has heartbeat responses say when this controller has lost the metadata store. */
-  @Internal
   public void reportStore(BooleanSupplier responds) {
     storeResponds = responds;
   }

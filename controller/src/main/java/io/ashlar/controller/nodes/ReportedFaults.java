@@ -5,7 +5,6 @@ import io.ashlar.controller.internal.health.MountReports;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Internal;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -27,7 +26,6 @@ public final class ReportedFaults {
   private final MountReports mounts = new MountReports();
 
   /** The failures that concern a mount, and not the volume's replicas. */
-  @Internal
   public MountReports mounts() {
     return mounts;
   }

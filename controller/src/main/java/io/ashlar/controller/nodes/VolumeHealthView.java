@@ -9,7 +9,6 @@ import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -70,7 +69,6 @@ public record VolumeHealthView(NodeDirectory nodes) {
   }
 
   /** Whether a new coordinator would find every in-sync replica, and evict none. */
-  @Internal
   public boolean areAllIntact(VolumeRecord record) {
     return record.membership().members().stream().filter(Member::inSync).allMatch(this::isIntact);
   }
@@ -81,19 +79,16 @@ public record VolumeHealthView(NodeDirectory nodes) {
   }
 
   /** Whether its node has reported nothing that keeps this replica from serving. */
-  @Internal
   public boolean mayServe(Member member) {
     return nodes.observations().presence(member).mayServe();
   }
 
   /** Whether its node runs without this replica, or without a disk that it needs. */
-  @Internal
   public boolean isQuarantined(Member member) {
     return nodes.observations().presence(member) == Presence.QUARANTINED;
   }
 
   /** Why the volume as a whole is quarantined, if it is. */
-  @Internal
   public Optional<String> quarantine(VolumeRecord record) {
     return HealthRules.quarantine(record, nodes, nodes.observations());
   }

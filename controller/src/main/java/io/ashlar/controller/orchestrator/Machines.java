@@ -2,7 +2,6 @@ package io.ashlar.controller.orchestrator;
 
 import io.ashlar.controller.internal.disks.PoolClaims;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,13 +31,11 @@ public interface Machines {
   }
 
   /** The boot ID of a node whose kubelet reports a shutdown. From a cache. */
-  @Internal
   default Optional<String> stoppingBootId(NodeId node) {
     return Optional.empty();
   }
 
   /** Empty unless the nodes' disks come from claims. */
-  @Internal
   default Optional<PoolClaims> poolClaims() {
     return Optional.empty();
   }

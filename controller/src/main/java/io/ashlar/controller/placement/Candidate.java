@@ -3,7 +3,6 @@ package io.ashlar.controller.placement;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Internal;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -15,7 +14,7 @@ import java.util.Optional;
  * @param queuedBytes what rebuilds and moves under way have yet to copy to it
  */
 public record Candidate(
-    NodeStatus node, long provisionedBytes, int copies, @Internal long queuedBytes) {
+    NodeStatus node, long provisionedBytes, int copies, long queuedBytes) {
   public Candidate(NodeStatus node, long provisionedBytes, int copies) {
     this(node, provisionedBytes, copies, 0);
   }
@@ -32,7 +31,6 @@ public record Candidate(
   }
 
   /** A daemon that starts reports its pool without a size until it has replayed the log. */
-  @Internal
   public boolean isOpeningPool() {
     return pool().filter(pool -> pool.totalBytes() == 0).isPresent();
   }

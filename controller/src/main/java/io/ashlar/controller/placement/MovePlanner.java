@@ -8,7 +8,6 @@ import io.ashlar.controller.state.internal.MemberGroup.Relation;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,7 +80,6 @@ public final class MovePlanner {
   }
 
   /** Keeps each volume apart from the other members of its application. */
-  @Internal
   public MovePlanner apartFrom(Function<VolumeRecord, List<VolumeRecord>> members) {
     siblings = members;
     return this;

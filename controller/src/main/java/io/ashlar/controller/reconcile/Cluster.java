@@ -21,7 +21,6 @@ import io.ashlar.env.Rng;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +70,6 @@ public record Cluster(
   }
 
   /** False from a restore of the store until the record is verified. */
-  @Internal
   public boolean isOfThisEra(VolumeRecord record) {
     return record.era() >= clock.age().era();
   }

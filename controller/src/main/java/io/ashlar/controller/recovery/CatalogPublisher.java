@@ -13,7 +13,6 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.model.internal.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -95,7 +94,6 @@ public final class CatalogPublisher {
    *
    * @throws RefusedException as UNREACHABLE if none of them has stored it
    */
-  @Internal
   public static void requirePublished(Cluster cluster, Versioned<VolumeRecord> volume) {
     Map<NodeId, Optional<AgentException>> failures = send(cluster, volume);
     String reason = "no node with an in-sync replica is reachable";

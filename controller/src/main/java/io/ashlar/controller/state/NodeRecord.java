@@ -4,7 +4,6 @@ import io.ashlar.controller.state.internal.FlushMark;
 import io.ashlar.controller.state.internal.RecordedDisks;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
-import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -74,7 +73,6 @@ public record NodeRecord(
         List.of());
   }
 
-  @Internal
   public NodeRecord withFlushes(List<FlushMark> next) {
     return new NodeRecord(
         id,
@@ -120,7 +118,6 @@ public record NodeRecord(
         Optional.empty());
   }
 
-  @Internal
   public NodeRecord withDisks(RecordedDisks next) {
     return new NodeRecord(
         id,

@@ -1,6 +1,5 @@
 package io.ashlar.controller.state;
 
-import io.ashlar.model.internal.Internal;
 
 /**
  * An expected refusal on its way to the caller of the controller: what failed, why, what to do,
@@ -51,25 +50,21 @@ public final class RefusedException extends RuntimeException {
   }
 
   /** A conflict in which a reference matches several objects, so that the caller has to choose. */
-  @Internal
   public static RefusedException ambiguous(String format, Object... arguments) {
     return new RefusedException(Kind.CONFLICT, true, format.formatted(arguments));
   }
 
-  @Internal
   public boolean isAmbiguous() {
     return ambiguous;
   }
 
   /** Adds advice for the API's callers that fits this refusal, and that its message lacks. */
-  @Internal
   public RefusedException withRemedy(String advice) {
     remedy = advice;
     return this;
   }
 
   /** May be empty. */
-  @Internal
   public String remedy() {
     return remedy;
   }

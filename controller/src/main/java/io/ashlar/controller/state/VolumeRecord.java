@@ -32,7 +32,6 @@ import io.ashlar.model.StoredAs;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.DivergenceRules;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachRules;
 import io.ashlar.model.internal.MultiAttachment;
 import java.util.ArrayList;
@@ -376,7 +375,6 @@ public record VolumeRecord(
   }
 
   /** What it holds, which for a copy can differ from its class. Empty for a raw block volume. */
-  @Internal
   public String fileSystemType() {
     VolumeUse use = spec.uses().getFirst();
     return use.block() || format != FormatState.FORMATTED || fsType.isEmpty()
@@ -717,7 +715,6 @@ public record VolumeRecord(
     return with(copy -> copy.rewind = Optional.of(next));
   }
 
-  @Internal
   public VolumeRecord withoutRewind() {
     return with(copy -> copy.rewind = Optional.empty());
   }
@@ -736,7 +733,6 @@ public record VolumeRecord(
   }
 
   /** See {@link DivergenceRules#keeping}. As after a promotion, no bookmark is valid. */
-  @Internal
   public VolumeRecord keeping(long replica) {
     return withMembership(DivergenceRules.keeping(membership, replica))
         .withSnapshots(snapshots.withBookmarks(List.of()));
@@ -746,12 +742,10 @@ public record VolumeRecord(
     return with(copy -> copy.comparison = Optional.of(next));
   }
 
-  @Internal
   public VolumeRecord withRepair(FileSystemRepair next) {
     return with(copy -> copy.repair = Optional.of(next));
   }
 
-  @Internal
   public VolumeRecord withEvictions(List<EvictionTime> next) {
     return with(copy -> copy.evictions = next);
   }

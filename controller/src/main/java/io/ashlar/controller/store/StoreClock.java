@@ -7,7 +7,6 @@ import io.ashlar.controller.state.StoreAge;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.internal.Internal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -72,20 +71,17 @@ public final class StoreClock implements AutoCloseable {
   }
 
   /** A record that was verified in this era has proved outdated. Starts the next era, once. */
-  @Internal
   public void refute(int era) {
     change(stored -> stored.era() > era ? stored : stored.restored(now));
   }
 
   /** Compares the stored age with the highest that this process has seen, without a tick. */
-  @Internal
   public void verify() {
     StoreAge known = now; // before the read, which a concurrent tick would otherwise contradict
     change(stored -> known.compareTo(stored) > 0 ? stored.restored(known) : stored);
   }
 
   /** An operator says that the store was restored. Returns the new era. */
-  @Internal
   public int declareRestore() {
     change(stored -> stored.restored(now));
     return now.era();

@@ -17,7 +17,6 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -51,7 +50,6 @@ public final class NodeStats {
   }
 
   /** Empty if the node does not respond. */
-  @Internal
   public List<Disk> disksOf(NodeId node) {
     return of(List.of(node)).getOrDefault(node, NodeStatsReply.getDefaultInstance()).getDisksList();
   }
@@ -90,7 +88,6 @@ public final class NodeStats {
   }
 
   /** Empty unless the volume has a writable file system mounted on a node that responds. */
-  @Internal
   public Optional<FileSystemUse> fileSystemOf(VolumeRecord volume) {
     if (volume.membership().attachment().isEmpty()
         || volume.spec().uses().stream().allMatch(VolumeUse::block)) {

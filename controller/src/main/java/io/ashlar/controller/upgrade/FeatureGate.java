@@ -10,7 +10,6 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Internal;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,7 +52,6 @@ public final class FeatureGate {
   }
 
   /** The level that a new cluster is still rising to, or 0. */
-  @Internal
   public int pendingInitialLevel() {
     return initialLevel > level() ? initialLevel : 0;
   }

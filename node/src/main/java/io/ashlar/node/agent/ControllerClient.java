@@ -23,7 +23,6 @@ import io.ashlar.control.v1.VolumePeers;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.control.v1.VolumesGrpc.VolumesBlockingStub;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -277,7 +276,6 @@ public final class ControllerClient implements AutoCloseable {
   }
 
   /** Like {@link #reportNow}, but waits at most this long. */
-  @Internal
   public void reportWithin(Duration timeout) {
     List<Future<?>> beats = new ArrayList<>();
     synchronized (this) {
@@ -305,13 +303,11 @@ public final class ControllerClient implements AutoCloseable {
   }
 
   /** The pool that this node inherits with its name; known together with the cluster's id. */
-  @Internal
   public Optional<AdoptRequest> claimedPool() {
     return claimedPool;
   }
 
   /** Lets the controllers register the node. Call before any {@link #advertise}. */
-  @Internal
   public void claimedPoolTaken() {
     reports.registration = reports.registration().toBuilder().clearAwaitsClaimedPool().build();
   }
@@ -436,7 +432,6 @@ public final class ControllerClient implements AutoCloseable {
   }
 
   /** Whether nobody answered, rather than somebody refused. */
-  @Internal
   public static boolean isSilence(Status status) {
     return status.getCode() == Status.Code.UNAVAILABLE
         || status.getCode() == Status.Code.DEADLINE_EXCEEDED;

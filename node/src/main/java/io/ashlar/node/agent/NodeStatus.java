@@ -5,7 +5,6 @@ import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.VolumeProblem;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +58,6 @@ public final class NodeStatus implements HeartbeatListener {
   }
 
   /** Heartbeats carry these from now on; the supplier must not block. */
-  @Internal
   public void announceMountProblems(Supplier<List<VolumeProblem>> source) {
     mountProblems = source;
   }

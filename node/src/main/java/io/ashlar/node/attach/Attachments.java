@@ -7,7 +7,6 @@ import io.ashlar.guard.RareLog;
 import io.ashlar.keys.KeyException;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.frontend.DeviceSpec;
@@ -452,7 +451,6 @@ public final class Attachments implements AutoCloseable {
    * @return completes when the device has that size, or cannot grow while it is staged. It fails if
    *     the volume is stalled, so that the controller repeats its request
    */
-  @Internal
   public CompletableFuture<Void> growAfterReplicas(VolumeId volume, long sizeBytes) {
     return settings.growAfterReplicas(volume, sizeBytes);
   }

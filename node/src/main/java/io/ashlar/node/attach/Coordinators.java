@@ -7,7 +7,6 @@ import io.ashlar.internal.quarantine.CrashHistory;
 import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.protocol.CoordinatorState;
 import io.ashlar.runtime.NodePorts;
@@ -54,7 +53,6 @@ public final class Coordinators {
   }
 
   /** Why the volume must have no coordinator on this node, if so. Any thread. */
-  @Internal
   public Optional<Status> quarantine(VolumeId volume) {
     if (!crashes.isQuarantined(Culprit.coordinator(volume))) {
       return Optional.empty();
@@ -160,7 +158,6 @@ public final class Coordinators {
    * Keeps a job's coordinator open after its attachment, like one that was opened to repair. The
    * job has flushed its writes and ended its session.
    */
-  @Internal
   public void retain(VolumeId volume, VolumeCoordinator coordinator, long generation) {
     Opened there = open.get(volume);
     if (there != null && there.coordinator == coordinator && !afterClose.containsKey(volume)) {
@@ -176,7 +173,6 @@ public final class Coordinators {
    * @param recorded the instance that the record named, together with this generation and size
    * @return false if there is none that fits, so that the caller must open one
    */
-  @Internal
   public boolean resume(
       VolumeId volume,
       long generation,

@@ -4,7 +4,6 @@ import io.ashlar.control.v1.FormatState;
 import io.ashlar.control.v1.RecordFormatRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.frontend.DeviceStalledException;
@@ -80,7 +79,6 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   }
 
   @Override
-  @Internal
   public FailureLatch latch(VolumeId volume) {
     return attachments.device(volume).map(AttachedDevice::latch).orElseGet(FailureLatch::new);
   }

@@ -3,7 +3,6 @@ package io.ashlar.node.attach;
 import io.ashlar.control.v1.FormatState;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.loop.internal.FailureLatch;
 import java.io.IOException;
 import java.util.Map;
@@ -39,7 +38,6 @@ public interface VolumeAttacher {
   Optional<AttachedVolume> find(VolumeId volume);
 
   /** The latch of the volume's attachment, without waiting. */
-  @Internal
   default FailureLatch latch(VolumeId volume) {
     return new FailureLatch();
   }

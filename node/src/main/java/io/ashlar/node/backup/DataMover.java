@@ -33,7 +33,6 @@ import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.attach.AttachmentKeys;
 import io.ashlar.node.attach.Coordinators;
@@ -131,7 +130,6 @@ public final class DataMover {
   }
 
   /** Lets backups read in disk order. Call before the first job. */
-  @Internal
   public DataMover sortingIn(ScratchSpace space) {
     scratch = Optional.of(space);
     return this;

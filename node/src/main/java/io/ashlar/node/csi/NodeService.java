@@ -28,7 +28,6 @@ import io.ashlar.csi.v1.Topology;
 import io.ashlar.csi.v1.VolumeHealth;
 import io.ashlar.internal.labels.NodeLabel;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.MountTable;
@@ -129,7 +128,6 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   }
 
   /** For a node without a kubelet, which would call NodeExpandVolume. */
-  @Internal
   public void growFileSystemsWithTheirDevices() {
     grower.start();
   }
@@ -149,7 +147,6 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   }
 
   /** Enables NodeGetStorageHealth. The source must not block. */
-  @Internal
   public void reportStorageHealth(Supplier<NodeGetStorageHealthResponse> source) {
     storageHealth = Optional.of(source);
   }
@@ -176,7 +173,6 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   }
 
   /** For the same server. */
-  @Internal
   public BindableService repairService() {
     return repairs;
   }
@@ -191,7 +187,6 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   }
 
   /** Blocks until no volume is staged. Returns false if some still are after the timeout. */
-  @Internal
   public boolean awaitUnstaged(Duration timeout) {
     return UnstageWait.await(records, timeout);
   }

@@ -25,7 +25,6 @@ import io.ashlar.csi.v1.NodeUnstageVolumeResponse;
 import io.ashlar.csi.v1.VolumeHealth;
 import io.ashlar.csi.v1.VolumeHealthErrorType;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.share.NodeShares;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -67,7 +66,6 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
   /**
    * What keeps local and shared volumes from mounting, growing or unmounting here. Never blocks.
    */
-  @Internal
   public List<VolumeProblem> mountProblems() {
     return Stream.concat(single.failures.problems().stream(), failures.problems().stream())
         .toList();

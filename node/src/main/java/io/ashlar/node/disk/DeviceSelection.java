@@ -1,6 +1,5 @@
 package io.ashlar.node.disk;
 
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.disk.internal.DiskTraits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -84,7 +83,6 @@ public final class DeviceSelection {
   }
 
   /** The matching devices that are safe to read. */
-  @Internal
   public static List<Path> readable(Pattern filter) throws IOException {
     List<Path> matching = matching(filter);
     return matching.isEmpty()
@@ -107,7 +105,6 @@ public final class DeviceSelection {
   }
 
   /** The whole disks beneath a cache, a RAID, a logical volume or a partition; else the device. */
-  @Internal
   public static List<Path> physicalDisks(Path device) throws IOException {
     return new Devices().physicalDisks(device);
   }

@@ -1,7 +1,6 @@
 package io.ashlar.node.frontend;
 
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.frontend.internal.queue.KernelQueue;
 import java.io.IOException;
 import java.util.Optional;
@@ -42,7 +41,6 @@ public interface FrontEnd {
    * Has the kernel deliver the device's unanswered requests again. For a volume that holds none of
    * them. Does not block, and needs no serialization.
    */
-  @Internal
   default void renew(VolumeId volume) {}
 
   /** Volumes with abandoned devices that need a {@link #sweep} after a daemon restart. */

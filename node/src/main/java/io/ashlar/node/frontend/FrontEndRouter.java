@@ -1,7 +1,6 @@
 package io.ashlar.node.frontend;
 
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.frontend.internal.queue.KernelQueue;
 import java.io.IOException;
 import java.util.EnumMap;
@@ -91,7 +90,6 @@ public final class FrontEndRouter implements FrontEnd {
     return Optional.empty();
   }
 
-  @Internal
   @Override
   public void renew(VolumeId volume) {
     frontEnds.values().forEach(each -> each.renew(volume));

@@ -8,7 +8,6 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.DiskClass;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.ResyncBudget;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -241,7 +240,6 @@ public final class NodeMetrics {
     var _ = deviceRenewals();
   }
 
-  @Internal
   public void deviceRenewed() {
     deviceRenewals().increment();
   }

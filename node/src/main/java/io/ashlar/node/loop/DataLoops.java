@@ -2,7 +2,6 @@ package io.ashlar.node.loop;
 
 import io.ashlar.block.AlignedPool;
 import io.ashlar.disk.internal.DiskAccess;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.sys.HugePages;
 import java.util.ArrayList;
@@ -85,7 +84,6 @@ public final class DataLoops implements AutoCloseable {
   }
 
   /** {@link DataLoop#busyNanos} by the loop's name. Any thread. */
-  @Internal
   public Map<String, Long> busyNanos() {
     List<DataLoop> loops = new ArrayList<>(diskLoops.values());
     all.forEach(it -> loops.add(it.loop()));

@@ -3,7 +3,6 @@ package io.ashlar.node.mount;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
-import io.ashlar.model.internal.Internal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,7 +46,6 @@ public final class Ext4Tools {
   }
 
   /** Whether {@link #check} has met errors that only a full repair corrects. */
-  @Internal
   public static boolean isBeyondAutomaticRepair(IOException failed) {
     if (failed instanceof CommandException command) {
       return command.getMessage().startsWith("'e2fsck ")
@@ -65,7 +63,6 @@ public final class Ext4Tools {
    * Whether e2fsck has judged the content. It exits with 8 both for a corrupt superblock and for a
    * failure of its own.
    */
-  @Internal
   public boolean isVerdict(int exitCode, Path device) throws IOException {
     return exitCode < FSCK_OPERATIONAL
         || leftErrors(exitCode)
@@ -73,7 +70,6 @@ public final class Ext4Tools {
   }
 
   /** False also if the superblock is too corrupt to tell. */
-  @Internal
   public boolean hasUnreplayedJournal(Path device) throws IOException {
     Optional<Ext4Superblock> superblock = intactSuperblock(device);
     return superblock.isPresent() && superblock.get().needsReplay();
@@ -94,7 +90,6 @@ public final class Ext4Tools {
   }
 
   /** Whether it could use more of its device, but only an online resize can grow it. */
-  @Internal
   public boolean isAtGrowthLimit(Path device, long sizeBytes) throws IOException {
     Ext4Superblock superblock = superblock(device);
     return superblock.canGrowTo(sizeBytes) && superblock.growthLimitBytes() < sizeBytes;
@@ -106,7 +101,6 @@ public final class Ext4Tools {
    *
    * @return whether it did
    */
-  @Internal
   public boolean undoTornResize(Path device) throws IOException {
     byte[] head = head(device);
     try {
@@ -126,7 +120,6 @@ public final class Ext4Tools {
    * The byte ranges in which the file system has never allocated a block. It may be mounted: the
    * kernel keeps its descriptors in the device's page cache.
    */
-  @Internal
   public RangeSet<Long> untouchedRanges(Path device) throws IOException {
     Ext4Superblock superblock = superblock(device);
     List<String> command =

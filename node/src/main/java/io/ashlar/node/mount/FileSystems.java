@@ -1,6 +1,5 @@
 package io.ashlar.node.mount;
 
-import io.ashlar.model.internal.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +62,6 @@ public final class FileSystems {
   /**
    * @param bytesPerInode for ext4; 0 for the default
    */
-  @Internal
   public void make(FileSystemKind kind, Path device, int bytesPerInode) throws IOException {
     requireExclusive(
         switch (kind) {
@@ -118,7 +116,6 @@ public final class FileSystems {
     }
   }
 
-  @Internal
   public long sizeBytes(Path device) throws IOException {
     return Ext4Tools.sizeBytes(device);
   }

@@ -1,6 +1,5 @@
 package io.ashlar.node.mount;
 
-import io.ashlar.model.internal.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,14 +46,12 @@ public final class Mounter {
   }
 
   /** Whether the kernel has refused a mount with EUCLEAN or EBADMSG, which mean corruption. */
-  @Internal
   public static boolean reportsCorruption(CommandException refused) {
     return refused.getMessage().contains("Structure needs cleaning")
         || refused.getMessage().contains("Bad message");
   }
 
   /** The same for EINVAL: a superblock is corrupt, or the kernel lacks a feature or an option. */
-  @Internal
   public static boolean reportsInvalid(CommandException refused) {
     return refused.getMessage().contains("wrong fs type, bad option, bad superblock");
   }
@@ -150,7 +147,6 @@ public final class Mounter {
   }
 
   /** A frozen file system outlives its last unmount, and keeps its device. Most are not frozen. */
-  @Internal
   public void thaw(Path target) throws IOException {
     var _ = ChildProcess.run(limit, List.of("fsfreeze", "--unfreeze", MountTable.normal(target)));
   }

@@ -3,7 +3,6 @@ package io.ashlar.node.pool;
 import io.ashlar.disk.DiskInUseException;
 import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.disk.internal.DiskLabel;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DiskOrders;
 import io.ashlar.node.disk.Remedies;
@@ -528,7 +527,6 @@ public final class DiskChanges {
   }
 
   /** How many replicas the open disks hold. */
-  @Internal
   public int replicaCount() throws InterruptedException {
     return onLoop(() -> disks.pool().replicas().size());
   }
@@ -538,7 +536,6 @@ public final class DiskChanges {
    *
    * @return false if the pool has an open or quarantined disk
    */
-  @Internal
   public boolean retire() throws InterruptedException {
     changing.lockInterruptibly();
     try {

@@ -10,7 +10,6 @@ import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.node.disk.DiskOrders;
@@ -225,7 +224,6 @@ public final class DiskOpening {
    * Leaves the pool of a quarantined disk closed. A pool that ran without the disk would stop
    * trusting it, and its replicas would return unclean.
    */
-  @Internal
   public DiskOpening without(CrashHistory history) {
     crashes = history;
     return this;
@@ -278,7 +276,6 @@ public final class DiskOpening {
    *
    * @param name the node that last used the state directory
    */
-  @Internal
   public void requireOwnDirectory(NodeId name) throws IOException {
     check.requireOwnDirectory(name, plan);
   }

@@ -5,7 +5,6 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.disk.FileSizePolicy;
 import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.model.internal.DiskClass;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.node.disk.internal.DiskClassRule;
 import io.ashlar.store.DiskIdentity;
@@ -71,7 +70,6 @@ public record DiskSettings(
   }
 
   /** The labelled disks that the configuration leads to. Blocking; skips a device that hangs. */
-  @Internal
   public Map<Path, DiskIdentity> labelled(Collection<Path> more, Set<Path> skipped)
       throws IOException {
     List<Path> candidates = new ArrayList<>(more);
@@ -81,7 +79,6 @@ public record DiskSettings(
   }
 
   /** The other labelled disks, among all block devices and beside the files. Blocking. */
-  @Internal
   public Map<Path, DiskIdentity> labelledElsewhere(Collection<Path> seen) throws IOException {
     List<Path> places = new ArrayList<>(seen);
     places.addAll(paths);

@@ -1,6 +1,5 @@
 package io.ashlar.node.pool;
 
-import io.ashlar.model.internal.Internal;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.RosterFile;
 import io.ashlar.node.http.NodeMetrics;
@@ -97,7 +96,6 @@ public final class NodeDisks implements AutoCloseable {
   }
 
   /** Whether all its disks are missing or have failed, and may return with replicas. */
-  @Internal
   public boolean mayHideReplicas() {
     return awaitsDisks() || (!disks.isEmpty() && pool.failed());
   }
@@ -122,7 +120,6 @@ public final class NodeDisks implements AutoCloseable {
   }
 
   /** How many of its disks have failed or are missing. */
-  @Internal
   public int lostDisks() {
     return disks.size()
         - workingPaths().size()
@@ -130,7 +127,6 @@ public final class NodeDisks implements AutoCloseable {
   }
 
   /** The disks that a restart needs, each with its durable LSN if it is open. */
-  @Internal
   public Map<Long, OptionalLong> positions() {
     Map<Long, OptionalLong> all = new TreeMap<>();
     if (pool.rosterDisks().isEmpty() && awaitsDisks()) {
@@ -147,13 +143,11 @@ public final class NodeDisks implements AutoCloseable {
   }
 
   /** Where an open disk's log ended when this process opened it. */
-  @Internal
   public OptionalLong openedLsn(long id) {
     return find(id).stream().mapToLong(NodeDisk::openedLsn).findFirst();
   }
 
   /** The disks that an operator has removed. */
-  @Internal
   public Set<Long> removed() {
     return orders.current().removed().keySet();
   }
@@ -252,7 +246,6 @@ public final class NodeDisks implements AutoCloseable {
     pool.close();
   }
 
-  @Internal
   public boolean isStopped() {
     return stopped;
   }

@@ -6,7 +6,6 @@ import io.ashlar.block.DeviceGeometry;
 import io.ashlar.env.Clock;
 import io.ashlar.env.Timers;
 import io.ashlar.model.IoLimits;
-import io.ashlar.model.internal.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -63,7 +62,6 @@ public final class ThrottledDevice implements BlockDevice {
   }
 
   /** Whether no request waits here. */
-  @Internal
   public boolean isIdle() {
     return reads.isEmpty() && writes.isEmpty();
   }

@@ -1,7 +1,6 @@
 package io.ashlar.protocol.io;
 
 import io.ashlar.block.BlockRequest.Status;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.peer.SlowReplicaDetector;
@@ -84,12 +83,10 @@ public final class FlushPath {
   }
 
   /** A version that every in-sync member has durably reached (I40). */
-  @Internal
   public long flushed() {
     return flushed;
   }
 
-  @Internal
   public void noteFlushed(long version) {
     flushed = Math.max(flushed, version);
   }

@@ -2,7 +2,6 @@ package io.ashlar.protocol.io;
 
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.state.CoordinatorContext;
@@ -118,7 +117,6 @@ public final class WritePipeline {
   }
 
   /** Identifies a resync attempt. Later ones are higher, under any coordinator. */
-  @Internal
   public long takeAttempt() {
     return attempts.take(context.epoch(), 1);
   }
@@ -439,13 +437,11 @@ public final class WritePipeline {
   }
 
   /** Reports every write above the current watermark, until {@link #stopWatching}. */
-  @Internal
   public void watch(IssueListener next) {
     watcher = next;
     inFlight.forEach(op -> next.issued(op.firstBlock, op.blocks));
   }
 
-  @Internal
   public void stopWatching() {
     watcher = NO_LISTENER;
   }

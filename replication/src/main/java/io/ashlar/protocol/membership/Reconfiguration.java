@@ -4,7 +4,6 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.CoordinatorCounters;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.io.WritePipeline;
@@ -70,13 +69,11 @@ public final class Reconfiguration {
   }
 
   /** Completes construction. */
-  @Internal
   public void connect(LongSupplier flushedVersion) {
     flushed = flushedVersion;
   }
 
   /** The record with what this coordinator knows to be flushed, where the level allows that. */
-  @Internal
   public Membership withFlushed(Membership membership) {
     return context.members().allSupport(Feature.DURABILITY.level())
         ? membership.withDurable(membership.durable().withFlushed(flushed.getAsLong()))

@@ -3,7 +3,6 @@ package io.ashlar.protocol.membership;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Membership;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.MultiAttachRules;
 import io.ashlar.protocol.CoordinatorCounters;
 import io.ashlar.protocol.CoordinatorState;
@@ -76,19 +75,16 @@ public final class Takeover {
   }
 
   /** Compares the members with the record (I40). Call in each step until serving starts. */
-  @Internal
   public void examine() {
     reverted.examine();
   }
 
   /** Whether every in-sync member went back in time, so that only an operator can help. */
-  @Internal
   public boolean isHopeless() {
     return reverted.found().size() == context.sets().inSyncCount();
   }
 
   /** A version that every member has synced, once they have converged. */
-  @Internal
   public long convergedVersion() {
     return context.members().of(context.sets().inSyncMask()).stream()
         .mapToLong(member -> member.health().held())

@@ -2,7 +2,6 @@ package io.ashlar.protocol.peer;
 
 import io.ashlar.model.Member;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.ReplicaVersions;
 import io.ashlar.protocol.internal.UnverifiedTail;
 import io.ashlar.wire.Message.Sealed;
@@ -79,7 +78,6 @@ public final class MemberHealth {
   }
 
   /** Complete only once it {@linkplain #isSealed is sealed}. */
-  @Internal
   public ReplicaVersions versions() {
     return new ReplicaVersions(highest, watermark, durable, flushed, clean);
   }
@@ -101,35 +99,29 @@ public final class MemberHealth {
   }
 
   /** Whether it has made a promise on this connection, and so reported its watermark. */
-  @Internal
   public boolean isSealed() {
     return sealed;
   }
 
-  @Internal
   public long watermark() {
     return watermark;
   }
 
   /** The highest version that it holds, or has been told to be settled. */
-  @Internal
   public long reached() {
     return Math.max(highest, watermark);
   }
 
   /** The highest version that it holds. */
-  @Internal
   public long held() {
     return Math.max(highest, applied);
   }
 
   /** Whether it went back in time (I40). */
-  @Internal
   public boolean reverted() {
     return reverted;
   }
 
-  @Internal
   public void setReverted(boolean isReverted) {
     reverted = isReverted;
   }

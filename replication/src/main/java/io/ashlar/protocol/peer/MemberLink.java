@@ -2,7 +2,6 @@ package io.ashlar.protocol.peer;
 
 import io.ashlar.env.Link;
 import io.ashlar.model.Member;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.internal.DiskProgress;
 import io.ashlar.protocol.internal.LinkTiming;
@@ -312,13 +311,11 @@ public final class MemberLink {
   }
 
   /** When it announced its stop, or its port began to refuse connections; otherwise -1. */
-  @Internal
   public long absentSince() {
     return absence.since();
   }
 
   /** Unlike a refused connection, a stop notice cannot come from a firewall. */
-  @Internal
   public boolean hasAnnouncedStop(long now) {
     return absence.isAnnounced(now);
   }
@@ -327,7 +324,6 @@ public final class MemberLink {
    * Since when it has been unreachable, if it has never responded to this coordinator; otherwise
    * -1.
    */
-  @Internal
   public long unheardSince() {
     return health.startId() == 0 && connection > 0 ? unreachableSince : -1;
   }

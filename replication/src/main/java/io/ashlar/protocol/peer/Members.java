@@ -13,7 +13,6 @@ import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.internal.SharingNotice;
@@ -139,7 +138,6 @@ public final class Members {
   }
 
   /** Whether this node's daemon is about to stop. */
-  @Internal
   public boolean isLocalNodeStopping() {
     return effects.isNodeStopping();
   }
@@ -264,7 +262,6 @@ public final class Members {
    * @param flushed none until serving starts
    * @param urgent the members are about to be released
    */
-  @Internal
   public void announceFlushed(VolumeView record, long flushed, boolean urgent, long now) {
     if (!allSupport(Feature.FLUSH_NOTICES.level())) {
       return;
@@ -443,13 +440,11 @@ public final class Members {
   }
 
   /** The volume's device is older than this coordinator. */
-  @Internal
   public void resumeDevice() {
     deviceResumed = true;
   }
 
   /** Whether the volume's device is older than the connection to this member. */
-  @Internal
   public boolean isResumed(MemberLink member) {
     return deviceResumed || member.hasReconnected();
   }

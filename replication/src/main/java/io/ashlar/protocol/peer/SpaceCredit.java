@@ -1,6 +1,5 @@
 package io.ashlar.protocol.peer;
 
-import io.ashlar.model.internal.Internal;
 
 /**
  * Credit-based flow control: the blocks that a member has reserved for this connection (I18). Lease
@@ -25,7 +24,6 @@ public final class SpaceCredit {
     return granted - spent;
   }
 
-  @Internal
   public long spentBlocks() {
     return spent;
   }

@@ -5,7 +5,6 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.internal.QueueTimer;
@@ -76,7 +75,6 @@ public final class BlockIo {
     this.flushedVersion = store.meta().flushedVersion();
   }
 
-  @Internal
   public long watermark() {
     return watermark;
   }
@@ -104,13 +102,11 @@ public final class BlockIo {
     }
   }
 
-  @Internal
   public long flushedVersion() {
     return flushedVersion;
   }
 
   /** The next sync makes it durable, at the latest the periodic one. */
-  @Internal
   public void noteFlushed(long version) {
     if (version > flushedVersion) {
       flushedVersion = version;

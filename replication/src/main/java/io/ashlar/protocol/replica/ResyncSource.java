@@ -10,7 +10,6 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.ResyncBudget;
 import io.ashlar.store.ReplicaStore;
@@ -104,7 +103,6 @@ public final class ResyncSource {
                 }));
   }
 
-  @Internal
   public void locate(ReplicaSession session, Sweep.Locate locate) {
     long first = locate.extent() * EXTENT_BLOCKS;
     if (blocksIn(first) == 0) {
@@ -126,7 +124,6 @@ public final class ResyncSource {
         });
   }
 
-  @Internal
   public void compare(ReplicaSession session, Sweep.Compare compare) {
     new DigestScan(store, session, compare).start();
   }

@@ -3,7 +3,6 @@ package io.ashlar.protocol.replica;
 import io.ashlar.env.Link;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.ReplicaMeta;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.internal.Allowance;
 import io.ashlar.store.ReplicaStore;
@@ -91,7 +90,6 @@ public final class SessionTable {
     sessions.removeIf(ReplicaSession::ended);
   }
 
-  @Internal
   public void sendToCoordinators(Message message) {
     sessions.stream().filter(it -> it.from() != null).forEach(it -> it.send(message));
   }

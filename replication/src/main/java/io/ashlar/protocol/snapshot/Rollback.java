@@ -14,7 +14,6 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.model.internal.RollbackProgress;
 import io.ashlar.protocol.io.ReadPath;
 import io.ashlar.protocol.io.RequestDispatcher;
@@ -114,14 +113,12 @@ public final class Rollback {
   }
 
   /** Lets it read in disk order, within the budget of the coordinator's own replica. */
-  @Internal
   public Rollback planningWithin(Supplier<BulkBudget> budget) {
     scan.planWithin(budget);
     return this;
   }
 
   /** The coordinator has ended. */
-  @Internal
   public void close() {
     scan.close();
   }
@@ -132,7 +129,6 @@ public final class Rollback {
   }
 
   /** Blocks of the snapshot that it has asked for, in both passes. */
-  @Internal
   public long blocksRead() {
     return blocksRead;
   }

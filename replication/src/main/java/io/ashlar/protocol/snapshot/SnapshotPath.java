@@ -3,7 +3,6 @@ package io.ashlar.protocol.snapshot;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.io.FlushPath;
 import io.ashlar.protocol.io.WritePipeline;
 import io.ashlar.protocol.peer.MemberLink;
@@ -127,14 +126,12 @@ public final class SnapshotPath {
   }
 
   /** The snapshots that members are told to keep, oldest first, committed or not. */
-  @Internal
   public List<Snapshot> announced() {
     refreshList();
     return list;
   }
 
   /** Whether the member has confirmed a list on its current connection. */
-  @Internal
   public boolean isConfirmedBy(MemberLink member) {
     return confirmed[member.slot()].connection() == member.connection();
   }

@@ -6,7 +6,6 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.Members;
@@ -65,7 +64,6 @@ public final class ReplicaSets {
   }
 
   /** Whether the member has forgotten its promise of the last view that was sealed. */
-  @Internal
   public boolean hasForgottenView(MemberLink member) {
     return (sealedMask & member.bit()) != 0 && member.promise() < sealedEpoch;
   }

@@ -5,7 +5,6 @@ import static io.ashlar.store.format.Format.PAGE_BYTES;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.checkpoint.CheckpointRecord.SegmentTable;
 import io.ashlar.store.format.CheckpointPiece;
 import io.ashlar.store.format.Format;
@@ -59,7 +58,6 @@ public final class Checkpointer {
     FrozenMaps freeze(FrozenMaps.LiveTable live);
 
     /** An upper bound on the index bytes that {@link #freeze} would capture. */
-    @Internal
     default long dirtyBytes() {
       return 0;
     }

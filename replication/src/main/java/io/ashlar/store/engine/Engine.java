@@ -5,7 +5,6 @@ import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
 import io.ashlar.internal.memory.NodeSizing;
 import io.ashlar.model.Address;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.StoreOptions;
 import io.ashlar.store.checkpoint.CheckpointRecord;
@@ -265,18 +264,15 @@ public final class Engine {
   }
 
   /** See {@code LogStore.durableLsn}. */
-  @Internal
   public long durableLsn() {
     return durableLsn;
   }
 
   /** See {@code ReplicaStore.isBusyWithOthers}. */
-  @Internal
   public boolean isBusyWithOthers() {
     return scheduler.sharing().explainsDelay() && node.reportsSharing();
   }
 
-  @Internal
   public long deviceLatencyNanos() {
     return scheduler.device().latencyNanos();
   }
@@ -307,7 +303,6 @@ public final class Engine {
         + indexLog.writer().heapBytes();
   }
 
-  @Internal
   public void checkpointIfChanged(Runnable done) {
     optional.saveAll(done);
   }

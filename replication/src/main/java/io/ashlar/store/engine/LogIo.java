@@ -5,7 +5,6 @@ import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
 import io.ashlar.model.ReplicaMeta;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.StoreCounters;
@@ -83,12 +82,10 @@ public final class LogIo implements ReplicaIo {
     return engine.counters;
   }
 
-  @Internal
   public boolean isBusyWithOthers() {
     return engine.isBusyWithOthers();
   }
 
-  @Internal
   public long deviceLatencyNanos() {
     return engine.deviceLatencyNanos();
   }
@@ -197,7 +194,6 @@ public final class LogIo implements ReplicaIo {
   }
 
   @Override
-  @Internal
   public void appendRepair(
       OpenReplica replica, RunEntries entries, Hold hold, ReplicaStore.Callback done) {
     appendRun(replica, entries, false, SpaceUse.OVERWRITE, hold, done);
@@ -280,7 +276,6 @@ public final class LogIo implements ReplicaIo {
   }
 
   @Override
-  @Internal
   public void read(
       OpenReplica replica, BlockLookup located, IoOwner owner, ReplicaStore.ReadCallback done) {
     int volume = replica.content().number();

@@ -8,7 +8,6 @@ import io.ashlar.model.Address;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.CloneLink;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.internal.MappedBlock;
 import io.ashlar.store.internal.PackedList;
 import java.nio.ByteBuffer;
@@ -132,13 +131,11 @@ public record LogEntry(
   }
 
   /** Of a SNAPSHOT entry. */
-  @Internal
   public int snapshotNumber() {
     return (int) (count & ~Address.TAG_MAX) | snapshot();
   }
 
   /** Of a SNAPSHOT entry; null if this build does not know it. */
-  @Internal
   public SnapshotStep snapshotStep() {
     return SnapshotStep.ofCode(count & Address.TAG_MAX);
   }
@@ -160,7 +157,6 @@ public record LogEntry(
     return progress(replica, watermark, durableVersion, 0);
   }
 
-  @Internal
   public static LogEntry progress(
       int replica, long watermark, long durableVersion, long flushedVersion) {
     return new LogEntry(
@@ -168,12 +164,10 @@ public record LogEntry(
   }
 
   /** The progress of the log itself: the foreground batch before this segment has this LSN. */
-  @Internal
   public static LogEntry segmentLink(long previousLsn) {
     return progress(0, previousLsn, 0);
   }
 
-  @Internal
   public boolean isSegmentLink() {
     return kind == EntryKind.PROGRESS && replica == 0;
   }

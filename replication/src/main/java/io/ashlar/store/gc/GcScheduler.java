@@ -1,7 +1,6 @@
 package io.ashlar.store.gc;
 
 import io.ashlar.env.Timers;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.checkpoint.Checkpointer;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.log.LogSequence;
@@ -146,7 +145,6 @@ public final class GcScheduler {
    * Whether the cleaner's moves wait for a segment that only they can free. That follows a crash,
    * which closes the segment that the cleaner had opened. Call every second.
    */
-  @Internal
   public boolean isDeadlocked(boolean movesWait) {
     boolean stalled = movesWait && checkpointer.idle() && segments.empty().isEmpty();
     stalledTicks = stalled ? stalledTicks + 1 : 0;

@@ -6,7 +6,6 @@ import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
 import io.ashlar.model.Blocks;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReadAgain;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.LogEntry;
@@ -58,25 +57,21 @@ public final class SegmentCleaner {
     void collected(int blocks);
 
     /** Runs a lookup that reads the disk, in its turn. It runs its argument when it has ended. */
-    @Internal
     default void admitLookup(Consumer<Runnable> lookup) {
       lookup.accept(() -> {});
     }
 
     /** Whether clients would wait behind the cleaner's requests. */
-    @Internal
     default boolean hasClients() {
       return false;
     }
 
     /** Whether dead subtrees still count as live. */
-    @Internal
     default boolean isReclaiming() {
       return false;
     }
 
     /** Whether a flush or a checkpoint is writing the dirty index pages, or has space to. */
-    @Internal
     default boolean mayClearDirtyPages() {
       return false;
     }

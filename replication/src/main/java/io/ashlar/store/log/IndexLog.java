@@ -5,7 +5,6 @@ import static io.ashlar.store.format.Format.PAGE_BYTES;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Timers;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.CheckpointPiece;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
@@ -53,7 +52,6 @@ public final class IndexLog {
     void spaceIsLow();
 
     /** Whether the feature level allows an {@link IndexPageSalt}. */
-    @Internal
     default boolean saltsPages() {
       return false;
     }
@@ -109,7 +107,6 @@ public final class IndexLog {
   }
 
   /** Whether the last attempt to write index pages found no segment. */
-  @Internal
   public boolean lacksSpace() {
     return lacksSpace;
   }

@@ -3,7 +3,6 @@ package io.ashlar.store.log;
 import io.ashlar.block.Payload;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.internal.DiskSharing;
 import io.ashlar.store.internal.FairQueue;
@@ -42,7 +41,6 @@ public final class LogStream {
     void applied(Append append, int index, long place);
 
     /** The same for consecutive entries. */
-    @Internal
     default void appliedRun(Append append, int from, long[] places) {
       for (int i = 0; i < places.length; i++) {
         applied(append, from + i, places[i]);
@@ -55,7 +53,6 @@ public final class LogStream {
     void progressApplied(LogEntry entry);
 
     /** The entry for the first batch of a segment, which follows all applied batches. */
-    @Internal
     default Optional<LogEntry> segmentLink() {
       return Optional.empty();
     }
@@ -106,7 +103,6 @@ public final class LogStream {
   }
 
   /** Keeps the device's queue short while several volumes use the disk. */
-  @Internal
   public void limitWhileShared(DiskSharing sharing) {
     window = Optional.of(new LogWindow(sharing, IN_FLIGHT_MAX * LogBatch.PAYLOAD_PAGES_MAX));
   }
@@ -131,7 +127,6 @@ public final class LogStream {
   }
 
   /** Stops waiting for more writes, because a sync suggests that a client commits. */
-  @Internal
   public void endGathering() {
     if (gathering.isGathering()) {
       gathering.end();
@@ -183,7 +178,6 @@ public final class LogStream {
   }
 
   /** Whether queued appends wait for a free segment. */
-  @Internal
   public boolean lacksSegment() {
     return inFlight.isEmpty() && !queue.isEmpty() && mayBegin() && writer.segment() < 0;
   }
@@ -359,7 +353,6 @@ public final class LogStream {
   }
 
   /** The last batch that is completely written, with all before it in this stream. */
-  @Internal
   public long appliedLsn() {
     return appliedLsn;
   }

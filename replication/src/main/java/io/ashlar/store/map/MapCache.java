@@ -1,6 +1,5 @@
 package io.ashlar.store.map;
 
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.internal.NodeBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -78,7 +77,6 @@ public final class MapCache {
   }
 
   /** The leaves that fit even if they have encoded blocks. Plain ones leave room for other work. */
-  @Internal
   public int extentsMax() {
     return Math.toIntExact(limitBytes() / (3 * Leaf.SLOT_BYTES));
   }
@@ -171,7 +169,6 @@ public final class MapCache {
    * Starts to load the extents' leaves with few reads, which holds then wait for. Their interior
    * pages must be pinned.
    */
-  @Internal
   public void prefetch(List<VolumeMap> maps, long[] extents) {
     Set<PageKey> missing = new LinkedHashSet<>();
     for (int i = 0; i < extents.length; i++) {
@@ -300,7 +297,6 @@ public final class MapCache {
   }
 
   /** Whether so many pages are dirty that writers wait. */
-  @Internal
   public boolean isTooDirty() {
     return dirty.tooDirty();
   }

@@ -1,6 +1,5 @@
 package io.ashlar.store.map;
 
-import io.ashlar.model.internal.Internal;
 import java.nio.ByteBuffer;
 
 /** Verifies and traverses encoded index pages without caching them. Stateless. */
@@ -16,7 +15,6 @@ public final class NodeReader {
     }
 
     /** The same with the block's exact {@link Place}. */
-    @Internal
     default void blockAt(long place, int liveUnits) {
       block(Place.pageNumber(place), liveUnits);
     }

@@ -1,6 +1,5 @@
 package io.ashlar.store.map;
 
-import io.ashlar.model.internal.Internal;
 import java.nio.ByteBuffer;
 
 /** The block map's port to the log: index page reads and space accounting. Loop thread only. */
@@ -45,7 +44,6 @@ public interface NodeStore {
   }
 
   /** No map holds the block at this {@link Place} any more. */
-  @Internal
   default void blockDied(long place, int units) {}
 
   /** Accounts for an index page. */

@@ -7,7 +7,6 @@ import static io.ashlar.model.Invariants.check;
 import io.ashlar.block.BlockSeal;
 import io.ashlar.model.Address;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.internal.MappedBlock;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -453,7 +452,6 @@ public final class VolumeMap {
   }
 
   /** Maps the blocks of consecutive DATA entries, with one lookup for each leaf. */
-  @Internal
   public void putAll(MappedBlock[] entries, int from, long[] places) {
     int i = 0;
     while (i < places.length) {

@@ -8,7 +8,6 @@ import io.ashlar.env.Timers;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Spread;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.LogReplica;
 import io.ashlar.store.LogStore;
 import io.ashlar.store.ReplicaStore;
@@ -318,7 +317,6 @@ public final class DiskPool implements StoreEngine {
   }
 
   /** The disks that a restart needs: those in use or, if all have failed, the last ones. */
-  @Internal
   public List<Long> rosterDisks() {
     return roster.disks();
   }

@@ -12,7 +12,6 @@ import io.ashlar.model.Spread;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.LogReplica;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Callback;
@@ -420,7 +419,6 @@ public final class PoolReplica implements ReplicaStore {
     parts.all().forEach(part -> part.noteProgress(watermark, durableVersion));
   }
 
-  @Internal
   @Override
   public void noteFlushed(long version) {
     parts.all().forEach(part -> part.noteFlushed(version));
@@ -605,7 +603,6 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   @Override
-  @Internal
   public boolean isBusyWithOthers() {
     for (LogReplica part : parts.all()) {
       if (part.isBusyWithOthers()) {
@@ -616,7 +613,6 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   @Override
-  @Internal
   public long deviceLatencyNanos() {
     long highest = 0;
     for (LogReplica part : parts.all()) {
@@ -669,13 +665,11 @@ public final class PoolReplica implements ReplicaStore {
     reads.layers(extent, sinceVersion, done);
   }
 
-  @Internal
   @Override
   public void positions(long firstBlock, BiConsumer<Result, BlockPositions> done) {
     reads.positions(firstBlock, done);
   }
 
-  @Internal
   @Override
   public BulkBudget bulkBudget() {
     return parts.all().stream()
@@ -702,7 +696,6 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   @Override
-  @Internal
   public long snapshotStoredBytes() {
     long all = parts.all().stream().mapToLong(LogReplica::snapshotStoredBytes).sum();
     return Math.max(0, all - duplicate().snapshotBytes());

@@ -5,7 +5,6 @@ import static io.ashlar.store.format.Format.PAGE_BYTES;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.internal.IndexPageSalt;
 import io.ashlar.store.map.DeadNode;
@@ -114,7 +113,6 @@ public final class IndexPageIo implements NodeStore {
   }
 
   @Override
-  @Internal
   public void blockDied(long place, int units) {
     segments.markDead(place, units);
   }

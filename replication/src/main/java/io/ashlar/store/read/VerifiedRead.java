@@ -6,7 +6,6 @@ import io.ashlar.block.BlockSeal;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.segment.Segments;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -42,7 +41,6 @@ public final class VerifiedRead {
   /**
    * @param savesRequests whether a request costs the disk more than copying the blocks together
    */
-  @Internal
   public static VerifiedRead of(
       Disk disk,
       PayloadPool pool,

@@ -6,7 +6,6 @@ import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.model.ReplicaMeta;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ScrubPlan;
 import io.ashlar.store.StoreOpenException;
 import io.ashlar.store.StoreOptions;
@@ -186,7 +185,6 @@ public final class Recovery {
   }
 
   /** See {@link SegmentChain#lastLinkedLsn}. */
-  @Internal
   public long lastLinkedLsn() {
     return lastLinkedLsn;
   }

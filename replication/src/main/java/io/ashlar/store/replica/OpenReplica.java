@@ -10,7 +10,6 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
@@ -156,13 +155,11 @@ public final class OpenReplica {
    * @return false if each needs {@link #dequeued}. Otherwise they are all data of the volume's own
    *     map
    */
-  @Internal
   public boolean dequeuedRun(long ticket, int count) {
     return pending.removeRun(ticket, count);
   }
 
   /** No {@link #pendingVersion} in the volume's own map is higher. */
-  @Internal
   public long versionBound() {
     return Math.max(pending.highestVersion(), content.map().highestVersion());
   }

@@ -10,7 +10,6 @@ import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.CloneLink;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.SnapshotStep;
@@ -126,7 +125,6 @@ public final class ReplicaContent {
     return durableVersion;
   }
 
-  @Internal
   public long flushedVersion() {
     return flushedVersion;
   }
@@ -250,7 +248,6 @@ public final class ReplicaContent {
   }
 
   /** Like {@link #noteProgress}. */
-  @Internal
   public boolean noteFlushed(long version) {
     boolean grows = version > flushedVersion;
     flushedVersion = Math.max(flushedVersion, version);

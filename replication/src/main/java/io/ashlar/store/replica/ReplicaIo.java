@@ -1,6 +1,5 @@
 package io.ashlar.store.replica;
 
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ReadCallback;
@@ -36,7 +35,6 @@ public interface ReplicaIo {
   }
 
   /** The same, within the replica's fair share of the disk. */
-  @Internal
   default void read(OpenReplica replica, BlockLookup located, IoOwner owner, ReadCallback done) {
     read(located, owner, done);
   }
@@ -48,7 +46,6 @@ public interface ReplicaIo {
   void completeLater(Callback done);
 
   /** Like an unreserved {@link #appendRun}, but it may use all of the disk's reserve. */
-  @Internal
   default void appendRepair(
       OpenReplica replica, RunEntries entries, Hold hold, ReplicaStore.Callback done) {
     appendRun(replica, entries, false, hold, done);

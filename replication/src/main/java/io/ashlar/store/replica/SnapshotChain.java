@@ -3,7 +3,6 @@ package io.ashlar.store.replica;
 import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.map.Keeper;
 import io.ashlar.store.map.MapCache;
@@ -221,7 +220,6 @@ public final class SnapshotChain implements Keeper {
    * @param exhaustive if false, the tag of a snapshot that is gone is taken for its number while
    *     numbers have not outgrown tags. That is exact if the snapshot has existed since the start
    */
-  @Internal
   public List<Layer> candidates(LogEntry entry, boolean exhaustive) {
     List<Layer> layers = new ArrayList<>();
     Layer own = get(entry.snapshot());

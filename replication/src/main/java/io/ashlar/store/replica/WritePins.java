@@ -2,7 +2,6 @@ package io.ashlar.store.replica;
 
 import io.ashlar.model.Address;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache;
 import io.ashlar.store.map.MapCache.HoldCallback;
@@ -31,7 +30,6 @@ public final class WritePins {
   }
 
   /** The operations that wait for index pages, or behind one that does. */
-  @Internal
   public int waiting() {
     return sequencer.waiting();
   }

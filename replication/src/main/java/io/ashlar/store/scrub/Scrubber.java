@@ -9,7 +9,6 @@ import io.ashlar.env.Timers;
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.ScrubPlan;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.format.EntryKind;
@@ -44,7 +43,6 @@ public final class Scrubber {
     /** The replica with this number, or null if it was deleted. */
     OpenReplica replica(int number);
 
-    @Internal
     default Collection<OpenReplica> replicas() {
       return List.of();
     }

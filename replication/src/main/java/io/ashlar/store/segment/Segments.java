@@ -3,7 +3,6 @@ package io.ashlar.store.segment;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.internal.memory.NodeSizing;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.SegmentSummary;
 import io.ashlar.store.map.NodeWord;
@@ -173,20 +172,17 @@ public final class Segments {
   }
 
   /** The segments that a checkpoint needs at most for these index pages and its record. */
-  @Internal
   public int neededForCheckpoint(long indexBytes) {
     long units = (indexBytes / NodeWord.UNIT_BYTES + checkpointUnits) / 8 * 9;
     return (int) (units / payloadUnits()) + 1;
   }
 
   /** Keeps all other writers from the last free segments, until this is called with 0. */
-  @Internal
   public void holdForCheckpoint(int count) {
     heldForCheckpoint = count;
   }
 
   /** Whether a writer that must leave this reserve may open a segment. */
-  @Internal
   public boolean mayOpen(SegmentReserve reserve) {
     int held = reserve == SegmentReserve.CHECKPOINT ? 0 : heldForCheckpoint;
     return free.size() > Math.max(held, reserve.segments(this))
@@ -195,12 +191,10 @@ public final class Segments {
   }
 
   /** Keeps writers from this free segment until {@link #endScratch}, as a discard does (I34). */
-  @Internal
   public void beginScratch(int segment) {
     scratch = segment;
   }
 
-  @Internal
   public void endScratch() {
     scratch = -1;
   }
@@ -294,19 +288,16 @@ public final class Segments {
   }
 
   /** Notes during recovery that the durable checkpoint does not cover all of this segment. */
-  @Internal
   public void markReplayed(int segment) {
     neededByRecovery.set(segment);
   }
 
   /** Notes during recovery that the segment has only index pages, which a replay can do without. */
-  @Internal
   public void markAbandoned(int segment) {
     abandoned.set(segment);
     neededByRecovery.clear(segment);
   }
 
-  @Internal
   public boolean isAbandoned(int segment) {
     return abandoned.get(segment);
   }
@@ -316,7 +307,6 @@ public final class Segments {
    *
    * @param units what it counts as live there
    */
-  @Internal
   public void markCheckpointed(int segment, int units) {
     neededByRecovery.set(segment, holdsIndex.get(segment) && units > 0);
   }
@@ -349,7 +339,6 @@ public final class Segments {
     return segment;
   }
 
-  @Internal
   public void appended(int segment, long lsn) {
     closedAt[segment] = lsn;
   }
@@ -423,7 +412,6 @@ public final class Segments {
    * Frees empty segments before their checkpoint, for that checkpoint alone (I19). Recovery needs
    * none of them, and the log that emptied them must be durable.
    */
-  @Internal
   public List<Integer> releaseEarly(int countMax) {
     List<Integer> early = releasableEarly().stream().limit(countMax).toList();
     release(early);
@@ -432,7 +420,6 @@ public final class Segments {
   }
 
   /** The segments that {@link #releaseEarly} can free. */
-  @Internal
   public List<Integer> releasableEarly() {
     return empty().stream().filter(segment -> !neededByRecovery.get(segment)).toList();
   }
@@ -487,56 +474,47 @@ public final class Segments {
   }
 
   /** Accounts for a block that a map gains or loses. */
-  @Internal
   public void addLiveBlock(long pageNumber, int units) {
     addUnits(segmentOf(pageNumber), units);
     liveTotal += units;
   }
 
   /** Limits the off-heap memory for {@link #markDead}, and forgets all marks. */
-  @Internal
   public void trackDeadPages(long bytesMax) {
     deadPages = new DeadPages(count(), segmentPages, bytesMax);
   }
 
   /** Notes that no map holds the block at this {@link Place} any more. */
-  @Internal
   public void markDead(long place, int units) {
     long page = Place.pageNumber(place);
     deadPages.add(segmentOf(page), pageOf((int) page), Place.offsetBytes(place), units);
   }
 
   /** Whether the block that fills this page is known to be dead. */
-  @Internal
   public boolean isKnownDead(int segment, int page) {
     return isKnownDead(segment, page, 0, UNITS_PER_PAGE);
   }
 
   /** The same for a block of any size. */
-  @Internal
   public boolean isKnownDead(int segment, int page, int offsetBytes, int units) {
     return deadPages.contains(segment, page, offsetBytes, units);
   }
 
-  @Internal
   public boolean hasDeadMarks(int segment) {
     return deadPages.quarters(segment) != 0;
   }
 
   /** The most that {@link #saveDeadMarks} appends. */
-  @Internal
   public int deadMarkBytesMax() {
     return deadPages.savedBytesMax();
   }
 
   /** Appends a byte with a bit for each quarter of a page, and a bitmap for each that is set. */
-  @Internal
   public void saveDeadMarks(int segment, ByteBuffer into) {
     deadPages.save(segment, into);
   }
 
   /** Consumes saved marks, and adds them unless the segment has been freed since. */
-  @Internal
   public void restoreDeadMarks(int segment, long sequence, ByteBuffer from) {
     boolean current =
         segment < count() && states[segment] == State.CLOSED && sequences[segment] == sequence;

@@ -4,7 +4,6 @@ import static io.ashlar.model.Invariants.check;
 import static io.ashlar.store.segment.Segments.UNITS_PER_PAGE;
 
 import io.ashlar.model.internal.IndexReserve;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.store.internal.SpaceUse;
 
 /**
@@ -94,7 +93,6 @@ public final class SpaceBudget {
   }
 
   /** The free blocks that this use must leave. */
-  @Internal
   public long floorBlocks(SpaceUse use) {
     return use.floorBlocks(capacityBlocks(), replicas);
   }

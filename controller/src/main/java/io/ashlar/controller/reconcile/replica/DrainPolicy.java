@@ -8,7 +8,6 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Internal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +35,6 @@ public final class DrainPolicy {
   }
 
   /** How many in-sync replicas the volume needs on other nodes before this one may go. */
-  @Internal
   public static int needed(NodeDirectory nodes, VolumeRecord record, NodeId node) {
     if (record.spec().copies() == 1
         && VolumeParameter.STAY_ON_DRAIN.isTrueIn(record.spec().settings())) {

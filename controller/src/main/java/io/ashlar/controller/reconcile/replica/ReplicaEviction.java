@@ -12,7 +12,6 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.ReplicaState;
-import io.ashlar.model.internal.Internal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -109,7 +108,6 @@ public final class ReplicaEviction {
    * Frees a draining node of a replica that was never built. The volume's data may be on disks that
    * this node can adopt only once it is empty, so this waits for no other replica and no fence.
    */
-  @Internal
   public Optional<Step> dropUnfinished(Versioned<VolumeRecord> volume) {
     return first(volume.value(), member -> isDrained(member) && isUnfinished(member))
         .map(member -> remove(volume, member));

@@ -2,7 +2,6 @@ package io.ashlar.controller.state.backup;
 
 import static io.ashlar.model.Invariants.require;
 
-import io.ashlar.model.internal.Internal;
 import java.time.ZoneId;
 import java.util.Locale;
 
@@ -19,7 +18,6 @@ public interface Cron {
    * Rewrites the few day fields that Kubernetes reads differently from crontab(5), so that both
    * give them Kubernetes' meaning. Stored schedules keep that of crontab(5).
    */
-  @Internal
   static String portable(String text) {
     return CronText.portable(text);
   }

@@ -12,7 +12,6 @@ import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import java.util.Optional;
 
 /** The steps of a restore, each one change of the volume's record. */
@@ -110,7 +109,6 @@ public final class RestoreChanges {
   /**
    * Makes the restore {@linkplain #isStale stale}: the volume has changed without its knowledge.
    */
-  @Internal
   public static VolumeRecord outdated(VolumeRecord volume) {
     VolumeRecord released = released(volume);
     return with(released, of(volume).attachedAs(released.membership().generation() - 2));
@@ -197,13 +195,11 @@ public final class RestoreChanges {
   }
 
   /** The same for any backup. */
-  @Internal
   public static String fallbackName(VolumeId volume, String backup) {
     return BackupRecord.SNAPSHOT_PREFIX + Sha256.hex(volume + backup).substring(0, 16);
   }
 
   /** Gives up all that a standby has applied since a backup, of which it has this snapshot. */
-  @Internal
   public static VolumeRecord returnedTo(
       VolumeRecord volume, VolumeSnapshot snapshot, String source, Restore.Applied backup) {
     return with(
@@ -212,14 +208,12 @@ public final class RestoreChanges {
   }
 
   /** Makes a demoted volume a standby of the one that began with this snapshot of it. */
-  @Internal
   public static VolumeRecord resynced(
       VolumeRecord volume, VolumeSnapshot fork, BackupRecord baseline) {
     return with(volume.rollingBack(fork), of(volume).holdingAsOf(baseline).in(Phase.STANDBY));
   }
 
   /** The same without such a snapshot: its next backup replaces all of its content. */
-  @Internal
   public static VolumeRecord emptied(VolumeRecord volume, String source) {
     return with(volume, of(volume).following(source).holding(Optional.empty()).in(Phase.STANDBY));
   }

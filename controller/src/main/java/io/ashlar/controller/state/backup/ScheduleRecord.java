@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.ashlar.controller.state.backup.internal.RetentionState;
 import io.ashlar.model.StoredAs;
-import io.ashlar.model.internal.Internal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
@@ -83,7 +82,6 @@ public record ScheduleRecord(
   }
 
   /** The last time of the schedule that has passed; empty unless it is active and has run. */
-  @Internal
   public Optional<Long> lastDueMillis() {
     if (lastRun.isEmpty() || dueMillis().isEmpty()) {
       return Optional.empty();

@@ -7,7 +7,6 @@ import io.ashlar.controller.state.backup.internal.Drill;
 import io.ashlar.model.Durations;
 import io.ashlar.model.LabelSelector;
 import io.ashlar.model.StoredAs;
-import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -149,7 +148,6 @@ public record ScheduleSpec(
         DRILL_EVERY_MAX);
   }
 
-  @Internal
   public ScheduleSpec withCron(String next) {
     return new ScheduleSpec(
         next,

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.StoredAs;
-import io.ashlar.model.internal.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -94,7 +93,6 @@ public record TargetRecord(
    * A repository that has vanished is never made again by itself, because an unmounted share looks
    * the same. This adds the way to do it to a message that says so.
    */
-  @Internal
   public String withAdvice(String name, String failure) {
     if (spec.readOnly() || mayCreate() || !failure.contains("there is no backup repository")) {
       return failure;

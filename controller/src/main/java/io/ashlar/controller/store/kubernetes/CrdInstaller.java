@@ -4,7 +4,6 @@ import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.ClusterStore.StoreException;
-import io.ashlar.model.internal.Internal;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -34,7 +33,6 @@ public final class CrdInstaller {
   }
 
   /** The same for kinds that hold no records. A missing definition is created. */
-  @Internal
   public static void upgrade(KubernetesClient client, List<String> plurals) {
     for (String plural : plurals) {
       CustomResourceDefinition bundled = bundled(client, plural);

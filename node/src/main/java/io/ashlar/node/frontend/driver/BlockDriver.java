@@ -1,7 +1,6 @@
 package io.ashlar.node.frontend.driver;
 
 import io.ashlar.block.BlockDevice;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.frontend.DeviceSpec;
 import java.io.IOException;
 import java.util.Map;
@@ -19,7 +18,6 @@ public interface BlockDriver {
     boolean isConnected();
 
     /** Has the kernel deliver its unanswered requests again. Does not block. */
-    @Internal
     default void renew() {}
 
     /** The caller then lets the requests in flight complete, before it resizes. */

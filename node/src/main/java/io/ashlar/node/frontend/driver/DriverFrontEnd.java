@@ -1,7 +1,6 @@
 package io.ashlar.node.frontend.driver;
 
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.FrontEnd;
@@ -196,7 +195,6 @@ public final class DriverFrontEnd implements FrontEnd {
     return served != null ? served.kernelQueue() : live(volume).flatMap(DriverDevice::kernelQueue);
   }
 
-  @Internal
   @Override
   public void renew(VolumeId volume) {
     DriverDevice device = exposed.get(volume);

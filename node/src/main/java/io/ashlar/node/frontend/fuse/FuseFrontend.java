@@ -4,7 +4,6 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.block.BlockDevice;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.FrontEnd;
 import io.ashlar.node.frontend.KernelSupport;
@@ -103,7 +102,6 @@ public final class FuseFrontend implements FrontEnd {
   }
 
   /** Call before the first attachment. */
-  @Internal
   public FuseFrontend atLevel(IntSupplier level) {
     featureLevel = level;
     return this;
@@ -361,7 +359,6 @@ public final class FuseFrontend implements FrontEnd {
     return KernelQueue.of(options.deviceNode(volume));
   }
 
-  @Internal
   @Override
   public void renew(VolumeId volume) {
     FuseVolume present = volumes.get(volume);

@@ -2,7 +2,6 @@ package io.ashlar.node.frontend.nbd;
 
 import io.ashlar.block.BlockDevice;
 import io.ashlar.model.internal.Feature;
-import io.ashlar.model.internal.Internal;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.KernelSupport;
 import io.ashlar.node.frontend.KernelVersion;
@@ -66,7 +65,6 @@ public final class NbdDriver implements BlockDriver {
   }
 
   /** Where the kernel cannot identify devices, records in {@code recordDir} do. */
-  @Internal
   public static NbdDriver recordingIn(
       Path recordDir, PerLoop<PooledLoop> loops, RequestBudget budget) {
     return new NbdDriver(loops, recordDir, budget);
@@ -78,7 +76,6 @@ public final class NbdDriver implements BlockDriver {
   }
 
   /** As {@link #probe()}, in a cluster at this feature level. */
-  @Internal
   public static KernelSupport probe(int featureLevel) {
     if (!Epoll.isAvailable()) {
       return KernelSupport.unusable(
