@@ -78,7 +78,7 @@ const REMEDIES: [string, string, string, string?][] = [
   ["trash purge vol-a --snapshots", "Purge", "DELETE /trash/vol-a?snapshots=true", "a"],
   ["volume acknowledge-loss vol-a", "Acknowledge loss", "POST /volumes/vol-a/acknowledge-loss"],
   ["volume detach vol-a --node n --force", "Detach", "DELETE /volumes/vol-a/attachments/n?force=true"],
-  ["volume promote vol-a m", "Salvage", 'PATCH /volumes/vol-a {"promote":"m","userIsGone":false}', "a"],
+  ["volume salvage vol-a m", "Salvage", 'PATCH /volumes/vol-a {"promote":"m","userIsGone":false}', "a"],
   ["volume rollback vol-a snap", "Roll back", 'PATCH /volumes/vol-a {"rollbackTo":"snap"}', "a"],
   ["volume delete vol-a", "Delete volume", "DELETE /volumes/vol-a", "a"],
 ];

@@ -9,4 +9,5 @@ kubeVersion: ">=1.32.0-0"
 annotations:
   # The highest feature level of this release's daemons.
   ashlar.io/supported-feature-level: "9"
+  ashlar.io/minimum-feature-level: "8"
 keywords: [storage, csi, block, replication]

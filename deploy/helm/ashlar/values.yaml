@@ -331,6 +331,9 @@ monitoring:
 # daemon has supported it for featureLevelSoak. A new cluster does not wait. "ashlar cluster get" shows the current level.
 #maxFeatureLevel: 0
 featureLevelSoak: 1h
+# To upgrade a cluster below feature level 8: its level. This confirms that its workloads and daemons are stopped.
+# See docs/guides/upgrade.md#from-an-older-release.
+upgradeFromLevel: 0
 
 # Only the controllers may write the records (AshlarVolume ...). While data depends on them, Kubernetes refuses to delete the
 # records, their CRDs, this namespace and the cluster key, also after "helm uninstall". See docs/guides/upgrade.md#uninstall.

@@ -116,7 +116,7 @@ function remedyFor({ verb, arguments: words, warning }: Action): [string, () => 
       return ["Delete volume", async () => <DeleteVolume volume={await volume()} warning={warning} />];
     case "volume detach":
       return ["Detach", async () => <ForceDetach volume={await volume()} node={option("--node")} />];
-    case "volume promote":
+    case "volume salvage":
       return ["Salvage", async () => <Salvage volume={await volume()} suggested={second} />];
     case "volume rollback":
       return ["Roll back", async () => <RepeatRollback volume={await volume()} snapshot={second} />];

@@ -122,6 +122,9 @@ spec:
             {{- with .Values.pool.overProvisioning }}
             - --over-provisioning={{ . }}
             {{- end }}
+            {{- with .Values.upgradeFromLevel }}
+            - --upgrade-from-level={{ . }}
+            {{- end }}
             {{- with .Values.maxFeatureLevel }}
             - --max-feature-level={{ . }}
             {{- end }}

@@ -55,21 +55,6 @@ template:
         command: [sleep, infinity]
         {{- include "ashlar.unprivileged" . | nindent 8 }}
 ---
-# The controller gives each guard a budget of its own. This one covers the guards of 0.2.0 until an upgrade has replaced
-# them. The percentage is rounded up, and AKS refuses to upgrade a cluster that has a budget of maxUnavailable: 0.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: ashlar-drain-guard
-  namespace: {{ .Release.Namespace }}
-  labels: {{- include "ashlar.labels" . | nindent 4 }}
-spec:
-  minAvailable: 99%
-  selector:
-    matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: drain-guard}
-    matchExpressions:
-      - {key: ashlar.io/drain-budget, operator: DoesNotExist}
----
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -129,7 +129,9 @@ final class ControlPlane {
     this.parts = parts;
     dependencies = new Dependencies(platform::nanos);
     ClusterStore store = new ObservedStore(backend.store(), dependencies);
-    features = new FeatureGate(store);
+    features =
+        new FeatureGate(
+            store, config.automation().maxFeatureLevel(), config.automation().upgradeFromLevel());
     StoreClock storeClock = parts.add(new StoreClock(store)).start(platform);
     metadata = parts.add(new Metadata(store, storeClock, features::reached));
     metadata.loadCaches(platform);
@@ -139,12 +141,7 @@ final class ControlPlane {
             platform,
             config.times().nodeSilence(),
             config.times().replaceGrace(),
-            backend
-                .orchestrator()
-                .map(
-                    it ->
-                        StoredDefaults.open(store, config.automation().maxFeatureLevel())
-                            .appliedTo(it.machines())));
+            backend.orchestrator().map(it -> StoredDefaults.open(store).appliedTo(it.machines())));
     trustedTime = new TrustedTime(store, features::reached, nodes.time());
     NodeLinks links = connect.apply(nodes);
     channels = links.channels();

@@ -38,28 +38,6 @@ public record ControllerConfig(
     Automation automation,
     Integrations integrations) {
 
-  public ControllerConfig(
-      CsiEndpoint csiEndpoint,
-      HostPort controlListen,
-      HostPort httpListen,
-      BackendConfig backend,
-      Times times,
-      SpacePolicy space,
-      ApiConfig api,
-      Optional<Path> keyFile) {
-    this(
-        csiEndpoint,
-        controlListen,
-        httpListen,
-        backend,
-        times,
-        space,
-        api,
-        keyFile,
-        Automation.DEFAULT,
-        Integrations.NONE);
-  }
-
   /**
    * Optional uses of Kubernetes and Vault.
    *
@@ -78,6 +56,7 @@ public record ControllerConfig(
    * What the controller does unasked.
    *
    * @param maxFeatureLevel the cluster feature level does not rise above it
+   * @param upgradeFromLevel the level of an older cluster whose daemons have all stopped, or 0
    * @param podFailover whether pods on lost nodes or with dead mounts are deleted
    * @param drainGuardTemplate the PodTemplate of drain guards; empty for no drain protection
    * @param rebalance whether replicas move when a zone returns or a node joins
@@ -87,6 +66,7 @@ public record ControllerConfig(
    */
   public record Automation(
       int maxFeatureLevel,
+      int upgradeFromLevel,
       boolean podFailover,
       Optional<String> drainGuardTemplate,
       boolean rebalance,
@@ -94,13 +74,20 @@ public record ControllerConfig(
       Optional<Duration> keepDeleted) {
     public static final Automation DEFAULT =
         new Automation(
-            FeatureLevel.SUPPORTED, true, Optional.empty(), true, Duration.ZERO, Optional.empty());
+            FeatureLevel.SUPPORTED,
+            0,
+            true,
+            Optional.empty(),
+            true,
+            Duration.ZERO,
+            Optional.empty());
 
     public Automation {
       require(
-          maxFeatureLevel >= FeatureLevel.FIRST,
-          "--max-feature-level %s is invalid: levels start at 1",
-          maxFeatureLevel);
+          maxFeatureLevel >= FeatureLevel.MINIMUM,
+          "--max-feature-level %s is invalid: this release runs at level %s or higher. Raise or remove it",
+          maxFeatureLevel,
+          FeatureLevel.MINIMUM);
     }
   }
 
@@ -165,11 +152,6 @@ public record ControllerConfig(
         String nodeServiceAccount,
         List<String> poolClaims)
         implements BackendConfig {
-      /** Without pool claims. */
-      public Kubernetes(
-          String namespace, String name, Optional<String> tlsSecret, String nodeServiceAccount) {
-        this(namespace, name, tlsSecret, nodeServiceAccount, List.of());
-      }
 
       public Kubernetes {
         poolClaims = List.copyOf(poolClaims);

@@ -248,6 +248,13 @@ final class ControllerOptions {
   private int maxFeatureLevel = FeatureLevel.SUPPORTED;
 
   @Option(
+      names = "--upgrade-from-level",
+      paramLabel = "N",
+      description =
+          "Upgrade a cluster at feature level N, below 8. Confirms that no volume is mounted, and that every older daemon has stopped.")
+  private int upgradeFromLevel;
+
+  @Option(
       names = "--feature-level-soak",
       paramLabel = "TIME",
       defaultValue = "${env:ASHLAR_FEATURE_LEVEL_SOAK:-0s}",
@@ -326,6 +333,7 @@ final class ControllerOptions {
         Optional.ofNullable(keyFile),
         new ControllerConfig.Automation(
             maxFeatureLevel,
+            upgradeFromLevel,
             podFailover,
             Optional.ofNullable(drainGuardTemplate),
             rebalance,

@@ -10,7 +10,6 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.internal.labels.EphemeralNodes;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
-import io.ashlar.model.internal.Feature;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +18,7 @@ import java.util.Optional;
 /**
  * The defaults that a cluster was installed with, so that an upgrade changes none. The chart cannot
  * keep them: under {@code helm template} it cannot tell an installation from an upgrade. The record
- * is written only into the empty store of a cluster that starts at feature level 3, and earlier
- * releases never read it.
+ * is written only into the empty store of a new cluster.
  *
  * @param avoidEphemeralNodes whether spot and Karpenter nodes are compute-only unless labelled
  */
@@ -30,16 +28,11 @@ record StoredDefaults(@StoredAs("avoidEphemeralNodes") boolean avoidEphemeralNod
   /** That of {@link ClusterIdentity}, which every release writes at its first start. */
   private static final String IDENTITY_KEY = "cluster";
 
-  /**
-   * To be called before the cluster gets its identity. Blocks.
-   *
-   * @param maxFeatureLevel the level that a new cluster starts at
-   */
-  static StoredDefaults open(ClusterStore store, int maxFeatureLevel) {
+  /** To be called before the cluster gets its identity. Blocks. */
+  static StoredDefaults open(ClusterStore store) {
     Records<StoredDefaults> records =
         new Records<>(store, Collection.CLUSTER, StoredDefaults.class);
-    if (Feature.STORED_DEFAULTS.enabledAt(maxFeatureLevel)
-        && store.get(Collection.CLUSTER, IDENTITY_KEY).isEmpty()) {
+    if (store.get(Collection.CLUSTER, IDENTITY_KEY).isEmpty()) {
       var _ = records.create(KEY, new StoredDefaults(true));
     }
     return records.get(KEY).map(Versioned::value).orElseGet(() -> new StoredDefaults(false));

@@ -33,7 +33,7 @@ record StoredTrust(
     @StoredAs("certificate") String certificate,
     @StoredAs("key") String key,
     @StoredAs("tokenSecret") String tokenSecret,
-    @StoredAs(value = "rotation", since = 3) Map<String, String> rotation) {
+    @StoredAs(value = "rotation", omitEmpty = true) Map<String, String> rotation) {
   private static final String KEY = "authority";
 
   StoredTrust {

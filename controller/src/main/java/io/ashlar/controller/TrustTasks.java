@@ -46,7 +46,7 @@ final class TrustTasks implements AutoCloseable {
           plane.observeHeartbeat(heartbeat);
           service.heartbeat(heartbeat, reply);
         });
-    plane.cluster.nodes().beforeDeletion(service::revokeDeleted);
+    plane.cluster.nodes().beforeDeletion(node -> service.revoke(node, false));
     trust.onChange(plane.integrations::use);
     if (trust.authorities().generation() > 0) {
       plane.integrations.use(trust.authorities());

@@ -27,7 +27,7 @@ final class ControllerOptionsTest {
                 + " remote=Optional.empty], keyFile=Optional.empty,"
                 + " automation=Automation[maxFeatureLevel="
                 + FeatureLevel.SUPPORTED
-                + ", podFailover=true,"
+                + ", upgradeFromLevel=0, podFailover=true,"
                 + " drainGuardTemplate=Optional.empty, rebalance=true, featureLevelSoak=PT0S,"
                 + " keepDeleted=Optional.empty],"
                 + " integrations=Integrations[clusterKeySecret=Optional.empty,"

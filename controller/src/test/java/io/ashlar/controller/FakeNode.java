@@ -87,7 +87,6 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
   private final FakeMover mover = new FakeMover();
   private final FakeCatalog catalog = new FakeCatalog();
   private volatile long poolBytes = POOL_BYTES;
-  private volatile int featureLevel;
 
   /** Further topology for the next registration. */
   final Map<String, String> labels = new ConcurrentHashMap<>();
@@ -148,13 +147,9 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
     return id;
   }
 
-  /** Registers again with the feature level that has a data mover. */
   public FakeMover enableMover() {
     mover.rollBack = coordinators::rollBack;
-    featureLevel = FeatureLevel.SUPPORTED;
-    if (controller != null) {
-      register();
-    }
+
     return mover;
   }
 
@@ -237,8 +232,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
             : call -> {};
   }
 
-  /** Synchronized, so that a heartbeat cannot register an outdated feature level last. */
-  private synchronized void register() {
+  private void register() {
     RegisterRequest request =
         RegisterRequest.newBuilder()
             .putAllTopology(labels)
@@ -251,7 +245,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
             .setAgentAddress("127.0.0.1:" + server.getPort())
             .setReplicationAddress("127.0.0.1:1")
             .setMaxVolumes(maxVolumes)
-            .setFeatureLevel(featureLevel)
+            .setFeatureLevel(FeatureLevel.SUPPORTED)
             .build();
     var _ =
         NodesGrpc.newBlockingStub(controller)

@@ -23,6 +23,7 @@ import io.ashlar.controller.store.LeaderElection;
 import io.ashlar.csi.server.CsiEndpoint;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** The production {@link ControlPlane} with its default settings, on the simulator's ports. */
@@ -40,6 +41,7 @@ public final class SimController {
       NodeAgents agents,
       NodeChannels channels,
       Duration replaceGrace,
+      int maxFeatureLevel,
       Optional<ClaimObjects> claimObjects,
       BackupEnvironment environment,
       Optional<DeclaredResources> resources) {
@@ -48,7 +50,7 @@ public final class SimController {
             store, election, Optional.of(orchestrator), claimObjects, environment, resources);
     plane =
         new ControlPlane(
-            config(name, replaceGrace),
+            config(name, replaceGrace, maxFeatureLevel),
             backend,
             platform,
             _ -> new ControlPlane.NodeLinks(agents, channels),
@@ -58,12 +60,13 @@ public final class SimController {
   }
 
   /** A request that would wait fails at once instead, and the model repeats it. */
-  private static ControllerConfig config(String name, Duration replaceGrace) {
+  private static ControllerConfig config(String name, Duration replaceGrace, int maxFeatureLevel) {
     return new ControllerConfig(
         CsiEndpoint.parse("unix:///unused.sock"),
         HostPort.parse(name + ":1"),
         HostPort.parse(name + ":2"),
-        new ControllerConfig.BackendConfig.Kubernetes("ashlar", name, Optional.empty(), ""),
+        new ControllerConfig.BackendConfig.Kubernetes(
+            "ashlar", name, Optional.empty(), "", List.of()),
         new ControllerConfig.Times(
             Duration.ofSeconds(5),
             Duration.ofSeconds(5),
@@ -72,7 +75,10 @@ public final class SimController {
             Duration.ofNanos(1)),
         SpacePolicy.DEFAULT,
         new ControllerConfig.ApiConfig(Path.of("unused.sock"), Optional.empty()),
-        Optional.empty());
+        Optional.empty(),
+        new ControllerConfig.Automation(
+            maxFeatureLevel, 0, true, Optional.empty(), true, Duration.ZERO, Optional.empty()),
+        ControllerConfig.Integrations.NONE);
   }
 
   private record SimBackend(

@@ -22,9 +22,9 @@ final class StoredDefaultsTest {
   @Test
   void aNewClusterKeepsReplicasOffEphemeralNodesAlsoAfterARestart() {
     try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
-      var _ = StoredDefaults.open(store, 3);
+      var _ = StoredDefaults.open(store);
       var _ = new ClusterIdentity(store, () -> 1);
-      StoredDefaults defaults = StoredDefaults.open(store, 3);
+      StoredDefaults defaults = StoredDefaults.open(store);
 
       assertThat(computeOnly(defaults, KARPENTER)).isEqualTo("true");
       assertThat(computeOnly(defaults, Map.of("eks.amazonaws.com/capacityType", "SPOT")))
@@ -43,14 +43,14 @@ final class StoredDefaultsTest {
   void anUpgradeKeepsThePlacement() {
     try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
       var _ = new ClusterIdentity(store, () -> 1);
-      assertThat(computeOnly(StoredDefaults.open(store, 3), KARPENTER)).isNull();
+      assertThat(computeOnly(StoredDefaults.open(store), KARPENTER)).isNull();
     }
   }
 
   @Test
   void aClusterThatIsHeldAtAReleasedLevelStoresNothingNew() {
     try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
-      assertThat(computeOnly(StoredDefaults.open(store, 2), KARPENTER)).isNull();
+      assertThat(computeOnly(StoredDefaults.open(store), KARPENTER)).isNull();
       assertThat(store.get(Collection.CLUSTER, "defaults")).isEmpty();
     }
   }
@@ -67,7 +67,7 @@ final class StoredDefaultsTest {
   private record OneMachine(Map<String, String> labels) implements Machines {
     @Override
     public Optional<Machine> cached(NodeId node) {
-      return Optional.of(new Machine(true, false, true, false, labels));
+      return Optional.of(new Machine(true, false, true, false, labels, ""));
     }
 
     @Override

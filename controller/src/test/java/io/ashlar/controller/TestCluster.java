@@ -117,7 +117,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private static BackendConfig.Kubernetes kubernetes(Optional<String> tlsSecret) {
-    return new BackendConfig.Kubernetes("ashlar", "controller", tlsSecret, "ashlar-node");
+    return new BackendConfig.Kubernetes(
+        "ashlar", "controller", tlsSecret, "ashlar-node", List.of());
   }
 
   private TestCluster(

@@ -5,7 +5,6 @@ import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.admin.DisksService;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.attach.internal.PowerLossService;
@@ -70,8 +69,7 @@ final class AgentServer implements AutoCloseable {
                         node.config.stateDir().resolve("open"),
                         node.config.deviceDir().resolve(".open")))
                 .sortingIn(
-                    ScratchSpace.in(node.config.stateDir(), node.config.backupScratchBytes()))
-                .following(node.level::current),
+                    ScratchSpace.in(node.config.stateDir(), node.config.backupScratchBytes())),
             node.dependencies);
     this.service =
         new AgentService(
@@ -124,12 +122,9 @@ final class AgentServer implements AutoCloseable {
   }
 
   private static void addLoops(NodeResources node, NodeStatsReply.Builder reply) {
-    if (Feature.LOOP_TIMES.enabledAt(node.level.current())) {
-      reply.putAllLoopBusyNanos(node.loops.busyNanos());
-      for (String volume : reply.getVolumeTimingsMap().keySet()) {
-        reply.putVolumeLoops(
-            volume, node.loops.volumes().lookUp(new VolumeId(volume)).loop().name());
-      }
+    reply.putAllLoopBusyNanos(node.loops.busyNanos());
+    for (String volume : reply.getVolumeTimingsMap().keySet()) {
+      reply.putVolumeLoops(volume, node.loops.volumes().lookUp(new VolumeId(volume)).loop().name());
     }
   }
 }

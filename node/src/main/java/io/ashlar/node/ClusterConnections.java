@@ -62,7 +62,6 @@ final class ClusterConnections implements AutoCloseable {
                 .and(telemetry.progress)
                 .and(network)
                 .and(node.crashes)
-                .and(node.tag)
                 .and(node.shutdown)
                 .and(enrolment.isPresent() ? enrolment.get() : HeartbeatListener.NONE));
     controller.start();

@@ -63,10 +63,7 @@ final class Engine implements AutoCloseable {
         cluster.tls.map(
             _ ->
                 new PeerGate(
-                    node.stateDir.path().resolve("peers"),
-                    node.level::current,
-                    this::replicas,
-                    controller::peers));
+                    node.stateDir.path().resolve("peers"), this::replicas, controller::peers));
   }
 
   /**

@@ -21,7 +21,6 @@ import io.ashlar.sys.IoFlusher;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,15 +30,12 @@ final class FrontEndSetup {
   private static final HostObstacles HOST = new HostObstacles(Path.of("/"));
 
   private final NodeConfig config;
-  private final IntSupplier featureLevel;
   private final Map<FrontEndKind, KernelSupport> probed = new ConcurrentHashMap<>();
   private volatile KernelSupport ublkRefusal;
   private FrontEndChoice logged;
-  private int probedLevel;
 
-  FrontEndSetup(NodeConfig config, IntSupplier featureLevel) {
+  FrontEndSetup(NodeConfig config) {
     this.config = config;
-    this.featureLevel = featureLevel;
   }
 
   /** All front-ends, whichever is chosen: each takes over its own devices. Probes nothing yet. */
@@ -56,7 +52,7 @@ final class FrontEndSetup {
             FrontEndKind.NBD,
             withDriver("nbd", NbdDriver.recordingIn(nbdIdentities, loops, budget), loops),
             FrontEndKind.FUSE,
-            new FuseFrontend(fuse, holder, budget).atLevel(featureLevel),
+            new FuseFrontend(fuse, holder, budget),
             FrontEndKind.SOCKET,
             new SocketFrontEnd(config.nbdSocket())),
         this::choiceForNewDevice);
@@ -82,15 +78,10 @@ final class FrontEndSetup {
 
   /** Blocks while a front-end is probed for the first time. */
   synchronized FrontEndChoice choice() {
-    int level = featureLevel.getAsInt();
-    if (level != probedLevel) {
-      probedLevel = level;
-      probed.remove(FrontEndKind.NBD);
-    }
+
     FrontEndChoice choice =
         HungTaskPanic.warn(
-            FrontEndChoice.select(config.frontEnd(), level, this::support),
-            Path.of("/proc/sys/kernel"));
+            FrontEndChoice.select(config.frontEnd(), this::support), Path.of("/proc/sys/kernel"));
     if (!choice.equals(logged)) {
       logged = choice;
       LOG.info("event=front_end_selected front_end={}", choice.kind());
@@ -111,7 +102,7 @@ final class FrontEndSetup {
     KernelSupport support =
         switch (kind) {
           case UBLK -> HOST.forDrivers().orElseGet(UblkDriver::probe);
-          case NBD -> HOST.forDrivers().orElseGet(() -> NbdDriver.probe(probedLevel));
+          case NBD -> HOST.forDrivers().orElseGet(NbdDriver::probe);
           case FUSE -> HOST.forFuse().orElseGet(FuseFrontend::probe);
           case SOCKET -> KernelSupport.FULL;
         };

@@ -1,6 +1,5 @@
 package io.ashlar.node;
 
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.admin.DisksService;
 import io.ashlar.node.internal.health.NewDiskNotes;
 import io.ashlar.node.internal.network.ConnectedVolumes;
@@ -102,21 +101,16 @@ final class NodeDaemon implements AutoCloseable {
     this.endpoints = new LocalEndpoints(config, VERSION, mounts.csi, disks, probes, telemetry);
     telemetry.status.started(mounts.local::deadMounts);
     devices.frontEnds.report();
-    Thread.ofVirtual().name("node-name").start(this::keepName);
+    keepName();
     LOG.info("event=ready node={}", config.node());
   }
 
-  /** A new node learns the feature level only from its first heartbeats. */
   private void keepName() {
     try {
-      while (!Feature.NODE_IDENTITY.enabledAt(node.level.current())) {
-        Thread.sleep(Duration.ofSeconds(1));
-      }
+
       node.stateDir.keepName(node.config.node());
     } catch (IOException failed) {
       LOG.warn("event=name_not_stored reason=\"{}\"", failed.toString());
-    } catch (InterruptedException ending) {
-      Thread.currentThread().interrupt();
     }
   }
 

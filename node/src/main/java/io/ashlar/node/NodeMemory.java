@@ -5,7 +5,6 @@ import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.env.Clock;
 import io.ashlar.internal.memory.NodeSizing;
 import io.ashlar.internal.progress.DependencyProblem;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.store.internal.NodeBudget;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /**
  * The node's memory budget. The disks' tables, roots and open segments come first, and the map
@@ -44,7 +42,6 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   private final long heapBytes;
   private final long cacheBytes;
   private final Clock clock;
-  private final IntSupplier featureLevel;
   private final Map<String, Usage> pools = new HashMap<>();
   private final Deque<ByteBuffer> freeChunks = new ArrayDeque<>();
   private final AtomicLong takenBytes = new AtomicLong();
@@ -53,11 +50,10 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   private volatile long cacheLimit;
   private volatile long cacheShare;
 
-  NodeMemory(long heapBytes, long cacheBytes, Clock clock, IntSupplier featureLevel) {
+  NodeMemory(long heapBytes, long cacheBytes, Clock clock) {
     this.heapBytes = heapBytes;
     this.cacheBytes = cacheBytes;
     this.clock = clock;
-    this.featureLevel = featureLevel;
     // Until the disks are open their need is unknown, so a replay gets a modest cache.
     this.cacheLimit = Math.min(cacheBytes, heapBytes);
     this.cacheShare = cacheLimit / DiskPool.DISKS_MAX;
@@ -158,25 +154,5 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   @Override
   public long nanos() {
     return clock.nanos();
-  }
-
-  @Override
-  public boolean reportsSharing() {
-    return Feature.SHARING_NOTICES.enabledAt(featureLevel.getAsInt());
-  }
-
-  @Override
-  public boolean savesDeadBlockHints() {
-    return Feature.DEAD_BLOCK_HINTS.enabledAt(featureLevel.getAsInt());
-  }
-
-  @Override
-  public boolean detectsLostWrites() {
-    return Feature.LOST_WRITE_DETECTION.enabledAt(featureLevel.getAsInt());
-  }
-
-  @Override
-  public boolean mayDowngrade() {
-    return !Feature.MEMORY_BUDGETS.enabledAt(featureLevel.getAsInt());
   }
 }

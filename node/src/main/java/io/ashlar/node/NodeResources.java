@@ -69,7 +69,7 @@ final class NodeResources implements AutoCloseable {
     this.storeLoop = loops.store().loop();
     this.payloads = loops.store().pool();
     this.level = new ClusterFeatureLevel(stateDir.path().resolve("feature-level"));
-    this.tag = new DeviceTag(config.tag(), config.node(), stateDir.path(), level::current);
+    this.tag = new DeviceTag(config.tag(), config.node(), stateDir.path());
     this.shutdown = new HostShutdown(Path.of("/run"), Host.bootId(), clock);
     stores.put(DiskClass.DEFAULT, new Store(loops.store(), openMemory(config.writeBackMemory())));
   }

@@ -4,7 +4,6 @@ import io.ashlar.control.v1.AdoptRequest;
 import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.internal.adoption.InheritedPool;
 import io.ashlar.node.pool.DiskOpening;
@@ -14,25 +13,19 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Opens the data disks as soon as the cluster's id is known. After a restart that is at once, so
- * the disks are read while TLS is set up. A new node has to register first.
+ * Opens the data disks as soon as the cluster's id and feature level are known. After a restart
+ * that is at once, so the disks are read while TLS is set up. A new node has to register first.
  */
 final class PendingDisks {
   /**
    * @param pools by disk class
    * @param late the classes that are still opening
-   * @param postponed new classes, which wait for the feature level
    */
   record Opened(
-      String clusterId,
-      Map<String, NodeDisks> pools,
-      OpeningPools late,
-      Map<String, DiskOpening> postponed,
-      NodeMemory memory) {}
+      String clusterId, Map<String, NodeDisks> pools, OpeningPools late, NodeMemory memory) {}
 
   final NodeMemory memory;
 
@@ -45,9 +38,12 @@ final class PendingDisks {
         new NodeMemory(
             MapCacheSize.Memory.ofThisProcess().heapBytes(),
             node.config.disks().store().mapCacheBytes(),
-            node.clock,
-            node.level::forDisks);
-    this.opening = node.stateDir.cluster().map(id -> Opening.begin("disk-opening", () -> open(id)));
+            node.clock);
+    Optional<String> cluster = node.stateDir.cluster();
+    this.opening =
+        cluster.isPresent() && node.level.isSufficient()
+            ? Optional.of(Opening.begin("disk-opening", () -> open(cluster.get())))
+            : Optional.empty();
   }
 
   /**
@@ -59,13 +55,14 @@ final class PendingDisks {
       return opening.get().result();
     }
     String id = awaitClusterId(controller);
-    node.level.registeredAt(controller.newDiskLevel());
+
     // If the disks refuse this id, the next start must be free to learn another one.
     boolean disputed = !diskClusterId.isEmpty() && !diskClusterId.equals(id);
     if (!disputed) {
       node.stateDir.keepCluster(id);
     }
     controller.claimedPoolTaken();
+    node.level.awaitSufficient();
     Opened opened = open(id);
     if (disputed) {
       node.stateDir.keepCluster(id);
@@ -102,7 +99,7 @@ final class PendingDisks {
         each.requireOwnDirectory(lastName.get());
       }
     }
-    Map<String, DiskOpening> postponed = new TreeMap<>();
+
     OpeningPools pending = new OpeningPools();
     if (node.crashes.atStart.quarantined().stream()
         .anyMatch(it -> it.culprit().kind() == Culprit.Kind.DISK)) {
@@ -110,17 +107,10 @@ final class PendingDisks {
     }
     for (Map.Entry<String, DiskOpening> each : located.entrySet()) {
       String name = each.getKey();
-      // A class that has a disk proves the level, even if the state directory was lost.
-      if (!name.equals(DiskClass.DEFAULT)
-          && each.getValue().isNew()
-          && !Feature.DISK_CLASSES.enabledAt(node.level.current())) {
-        postponed.put(name, each.getValue());
-      } else {
-        node.directories.create(name);
-        pending.begin(name, each.getValue()::open);
-      }
+      node.directories.create(name);
+      pending.begin(name, each.getValue()::open);
     }
-    return new Opened(clusterId, pending.awaitFirst(), pending, postponed, memory);
+    return new Opened(clusterId, pending.awaitFirst(), pending, memory);
   }
 
   static DiskOpening opening(

@@ -2,7 +2,6 @@ package io.ashlar.node;
 
 import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.internal.DiskClass;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.loop.internal.LocalReplicas;
@@ -22,7 +21,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +41,6 @@ final class Pools implements DiskClasses, AutoCloseable {
   private static final Duration PARK_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration LEVEL_POLL = Duration.ofMillis(200);
 
   /** Bounds the threads and memory that misspelt names can take. */
   private static final int CLASSES_MAX = 16;
@@ -60,7 +57,6 @@ final class Pools implements DiskClasses, AutoCloseable {
   private final String clusterId;
   private final Function<NodeResources.Store, NodePorts> ports;
   private final List<RunningPool> running = new CopyOnWriteArrayList<>();
-  private final Map<String, DiskOpening> postponed;
   private volatile boolean closed;
   private volatile Consumer<RunningPool> beforeClosing = _ -> {};
 
@@ -72,11 +68,10 @@ final class Pools implements DiskClasses, AutoCloseable {
     this.node = node;
     this.clusterId = opened.clusterId();
     this.ports = ports;
-    this.postponed = new ConcurrentSkipListMap<>(opened.postponed());
+
     this.memory = opened.memory();
     this.late = opened.late();
-    this.router =
-        ReplicaHost.router(ports.apply(node.store(DiskClass.DEFAULT)), node.level::current);
+    this.router = ReplicaHost.router(ports.apply(node.store(DiskClass.DEFAULT)));
     for (Map.Entry<String, NodeDisks> pool : opened.pools().entrySet()) {
       add(pool.getKey(), pool.getValue());
     }
@@ -91,9 +86,6 @@ final class Pools implements DiskClasses, AutoCloseable {
       Map.Entry<String, NodeDisks> pool = late.awaitNext();
       add(pool.getKey(), pool.getValue());
       LOG.info("event=pool_opened class={}", pool.getKey());
-    }
-    if (!postponed.isEmpty()) {
-      Thread.ofPlatform().name("pool-opening").daemon().start(this::openPostponed);
     }
   }
 
@@ -155,28 +147,6 @@ final class Pools implements DiskClasses, AutoCloseable {
     return List.copyOf(running);
   }
 
-  private void openPostponed() {
-    LOG.info(
-        "event=classes_wait classes={} feature_level={}",
-        postponed.keySet(),
-        Feature.DISK_CLASSES.level());
-    try {
-      while (!Feature.DISK_CLASSES.enabledAt(node.level.current()) && !closed) {
-        Thread.sleep(LEVEL_POLL);
-      }
-      for (String diskClass : postponed.keySet()) {
-        try {
-          var _ = pool(diskClass);
-        } catch (DiskRefusal refused) {
-          LOG.error(
-              "event=pool_not_opened class={} reason=\"{}\"", diskClass, refused.getMessage());
-        }
-      }
-    } catch (InterruptedException ending) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   @Override
   public SortedMap<String, DiskChanges> pools() {
     SortedMap<String, DiskChanges> all = new TreeMap<>();
@@ -199,12 +169,8 @@ final class Pools implements DiskClasses, AutoCloseable {
     requireAllowed(diskClass);
     try {
       node.directories.create(diskClass);
-      DiskOpening opening = postponed.remove(diskClass);
-      if (opening == null) {
-        opening =
-            PendingDisks.opening(node, memory, clusterId, diskClass)
-                .withoutDisks(running.size() + 1);
-      }
+      DiskOpening opening =
+          PendingDisks.opening(node, memory, clusterId, diskClass).withoutDisks(running.size() + 1);
       add(diskClass, opening.open());
       LOG.info("event=pool_opened class={}", diskClass);
     } catch (IOException failed) {
@@ -220,14 +186,6 @@ final class Pools implements DiskClasses, AutoCloseable {
     if (closed) {
       throw new DiskRefusal(DiskRefusal.Kind.WRONG_STATE, "the node daemon is ending");
     }
-    if (!Feature.DISK_CLASSES.enabledAt(node.level.current())) {
-      throw new DiskRefusal(
-          DiskRefusal.Kind.WRONG_STATE,
-          "disk class %s needs feature level %d; \"ashlar cluster get\" shows what the level waits"
-              + " for",
-          diskClass,
-          Feature.DISK_CLASSES.level());
-    }
     if (running.size() >= CLASSES_MAX) {
       throw new DiskRefusal(
           DiskRefusal.Kind.WRONG_STATE,
@@ -240,13 +198,6 @@ final class Pools implements DiskClasses, AutoCloseable {
   @Override
   public String classByRules(Path disk, long newFileBytes) throws IOException {
     return node.config.disks().classOf(disk, newFileBytes);
-  }
-
-  @Override
-  public Map<Path, String> postponed() {
-    Map<Path, String> paths = new TreeMap<>();
-    postponed.forEach((name, opening) -> opening.freshPaths().forEach(it -> paths.put(it, name)));
-    return paths;
   }
 
   /** Leaves little for the last checkpoint, during which the volumes stall. */

@@ -35,7 +35,6 @@ final class Telemetry {
         new ProgressMonitor(node.config.node(), node.dependencies, node.clock, metrics, hostSpace);
     this.disks =
         new DiskReporter(
-            node.level::current,
             by -> DiskMoves.stopSuperseded(node.stateDir.path(), node.config.node(), by));
     this.flushes = new FlushReporter(node.clock);
     this.sampler =

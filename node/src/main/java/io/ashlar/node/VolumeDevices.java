@@ -42,7 +42,7 @@ final class VolumeDevices implements AutoCloseable {
     this.replicas = engine.pools.replicas;
     this.holder = new HolderClient(config.holderSocket(), HOLDER_TIMEOUT);
     this.keySources = new KeySources(config.keyFile(), config.vaultLoginDir(), node.dependencies);
-    this.frontEnds = new FrontEndSetup(config, node.level::current);
+    this.frontEnds = new FrontEndSetup(config);
     this.frontEnd = frontEnds.frontEnds(node.loops.volumes(), holder, node.tag.get());
     this.attachments =
         new Attachments(

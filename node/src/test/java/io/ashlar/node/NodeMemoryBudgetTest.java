@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class NodeMemoryBudgetTest {
   private static final long MIB = 1 << 20;
 
-  private final NodeMemory memory = new NodeMemory(256 * MIB, 512 * MIB, () -> 0, () -> 4);
+  private final NodeMemory memory = new NodeMemory(256 * MIB, 512 * MIB, () -> 0);
 
   @Test
   void disksBorrowUnusedCacheAndReuseEachOthersChunks() {

@@ -3,7 +3,6 @@ package io.ashlar.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.block.AlignedPool;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.CreateReplicaReply;
 import io.ashlar.control.v1.CreateReplicaRequest;
@@ -12,10 +11,9 @@ import io.ashlar.control.v1.DeleteReplicaRequest;
 import io.ashlar.control.v1.ListReplicasReply;
 import io.ashlar.control.v1.ListReplicasRequest;
 import io.ashlar.control.v1.ReplicaInfo;
-import io.ashlar.disk.DiskImage;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.disk.NoDeviceException;
@@ -43,7 +41,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
@@ -56,16 +53,6 @@ final class PoolsTest {
 
   @TempDir Path folder;
   private String name = "n1";
-
-  @BeforeEach
-  void createState() throws IOException {
-    Files.createDirectory(folder.resolve("state"));
-    setLevel(Feature.DISK_CLASSES.level());
-  }
-
-  private void setLevel(int level) throws IOException {
-    Files.writeString(folder.resolve("state/feature-level"), level + "\n");
-  }
 
   private Path file(String name) throws IOException {
     Path file = folder.resolve(name);
@@ -99,6 +86,8 @@ final class PoolsTest {
                   "--write-back-memory=" + folder.resolve("memory")));
       all.addAll(List.of(flags));
       new CommandLine(options).parseArgs(all.toArray(String[]::new));
+      Files.createDirectories(folder.resolve("state"));
+      Files.writeString(folder.resolve("state/feature-level"), FeatureLevel.MINIMUM + "\n");
       node = new NodeResources(options.config());
       try {
         node.stateDir.keepCluster("00000000000000c1");
@@ -241,19 +230,6 @@ final class PoolsTest {
     }
   }
 
-  @Test
-  void belowTheFeatureLevelADiskOfAnotherClassStaysBlank() throws Exception {
-    setLevel(2);
-    try (Life life = new Life(disk("sda"), disk("nvme0"), RULE)) {
-      assertThat(life.list()).isEqualTo(Map.of("sda", "default:IN_USE", "nvme0", ":LEFT_OUT"));
-      assertThatThrownBy(() -> life.disks.add(file("more"), 0, false, Optional.of("bulk")))
-          .hasMessageContaining("needs feature level 3");
-      assertThat(folder.resolve("state/classes")).doesNotExist();
-    }
-    assertThat(DiskImage.label(folder.resolve("nvme0"), new AlignedPool(0))).isEmpty();
-  }
-
-  /** Otherwise the controller would take its replicas for lost until the level is known again. */
   @Test
   void aClassThatHasADiskOpensWithoutItsStateDirectory() throws Exception {
     try (Life life = new Life(disk("nvme0"), RULE)) {

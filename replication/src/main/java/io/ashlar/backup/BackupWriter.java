@@ -144,9 +144,8 @@ public final class BackupWriter {
   private void requireNotDeleted() {
     // A backup cannot have been deleted before its snapshot was taken.
     boolean mayBeBundled =
-        repository.bundlesTombstones()
-            && Math.abs(System.currentTimeMillis() - draft.snapshot().createdMillis())
-                > TombstoneBundles.AGE_MIN.toMillis() / 2;
+        Math.abs(System.currentTimeMillis() - draft.snapshot().createdMillis())
+            > TombstoneBundles.AGE_MIN.toMillis() / 2;
     if (mayBeBundled ? objects.wasEverDeleted(draft.id()) : objects.isDeleted(draft.id())) {
       if (mayBeBundled) {
         var _ =
@@ -171,10 +170,8 @@ public final class BackupWriter {
       parent.ifPresent(it -> inherit(pipeline, it, sections, damaged));
       damaged.forEach(section -> meter.expect(live(section).blocks().cardinality()));
       changes.except(damaged).forEach(it -> meter.expect(it.blocks().cardinality()));
-      if (repository.recordsProgress()) {
-        progress.open(meter.totalBytes() / Blocks.BLOCK_BYTES);
-        reader.limitWindows(progress.windowBlocksMax());
-      }
+      progress.open(meter.totalBytes() / Blocks.BLOCK_BYTES);
+      reader.limitWindows(progress.windowBlocksMax());
       Consumer<SectionUpload> write =
           upload ->
               sections.put(
@@ -362,10 +359,7 @@ public final class BackupWriter {
     }
     SectionIndex.Entry entry =
         new SectionIndex.Entry(
-            name,
-            part.blocks().cardinality(),
-            bytes,
-            repository.recordsExtents() ? PackExtents.of(part.blocks()) : PackExtents.UNKNOWN);
+            name, part.blocks().cardinality(), bytes, PackExtents.of(part.blocks()));
     count(entry);
     return entry;
   }

@@ -41,16 +41,18 @@ public record Manifest(
     @StoredAs("volume") Volume volume,
     @StoredAs("snapshot") Point snapshot,
     @StoredAs("content") Content content,
-    @StoredAs(value = "role", since = 3) @JsonInclude(JsonInclude.Include.NON_EMPTY) String role,
-    @StoredAs(value = "sameAs", since = 3) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "role", omitEmpty = true) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        String role,
+    @StoredAs(value = "sameAs", omitEmpty = true) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         String sameAs,
-    @StoredAs(value = "lineage", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "lineage", omitEmpty = true) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<Lineage> lineage,
-    @StoredAs(value = "intervalSeconds", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "intervalSeconds", omitEmpty = true)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<Long> intervalSeconds,
-    @StoredAs(value = "hookFailure", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "hookFailure", omitEmpty = true) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         String hookFailure,
-    @StoredAs(value = "members", since = 6) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "members", omitEmpty = true) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         List<String> members) {
   /** The role of a backup whose volume was demoted, and takes no more writes. */
   public static final String FINAL = "final";
@@ -190,7 +192,8 @@ public record Manifest(
       @StoredAs("wrappedKey") String wrappedKey,
       @StoredAs("keyCheck") String keyCheck,
       @StoredAs("origins") List<Origin> origins,
-      @StoredAs(value = "claimMetadata", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+      @StoredAs(value = "claimMetadata", omitEmpty = true)
+          @JsonInclude(JsonInclude.Include.NON_EMPTY)
           Optional<ClaimMetadata> claimMetadata,
       @StoredAs(value = "namespaceUid", since = 9) @JsonInclude(JsonInclude.Include.NON_EMPTY)
           Optional<String> namespaceUid) {
@@ -200,31 +203,6 @@ public record Manifest(
       parameters = new TreeMap<>(parameters);
       origins = List.copyOf(origins);
       claimMetadata = Objects.requireNonNullElse(claimMetadata, Optional.empty());
-    }
-
-    /** With no more of the claim than its name. */
-    public Volume(
-        String id,
-        String name,
-        String namespace,
-        String claim,
-        String fileSystem,
-        Map<String, String> parameters,
-        String wrappedKey,
-        String keyCheck,
-        List<Origin> origins) {
-      this(
-          id,
-          name,
-          namespace,
-          claim,
-          fileSystem,
-          parameters,
-          wrappedKey,
-          keyCheck,
-          origins,
-          Optional.empty(),
-          Optional.empty());
     }
 
     Volume withoutNamespaceUid() {

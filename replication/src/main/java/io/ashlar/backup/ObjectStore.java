@@ -21,13 +21,6 @@ public interface ObjectStore extends AutoCloseable {
    * @param archived in a storage class that cannot be read without a restore
    */
   record Listed(String key, Instant modified, long bytes, String revision, boolean archived) {
-    public Listed(String key, Instant modified, long bytes) {
-      this(key, modified, bytes, "", false);
-    }
-
-    public Listed(String key, Instant modified) {
-      this(key, modified, -1);
-    }
 
     /** No object is empty. An expected size of 0 is an unknown one. */
     boolean mayHaveSize(long expected) {

@@ -111,9 +111,7 @@ public final class Pruner {
       boolean stamped = markDeleted(objects, backup, namesMax);
       Pruner pruner = new Pruner(objects, backup, true, namesMax);
       pruner.collect(stamped);
-      if (repository.bundlesTombstones()) {
-        pruner.bundleTombstones();
-      }
+      pruner.bundleTombstones();
     } catch (BackupException failed) {
       throw failed.kind() == BackupException.Kind.DAMAGED
           ? BackupException.damaged(

@@ -5,9 +5,7 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.backup.internal.DocumentCache;
 import io.ashlar.backup.internal.RepositoryKeys;
 import io.ashlar.keys.WrappedKey;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.seal.DataKey;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -36,7 +34,6 @@ public final class Repository {
   private final Map<String, Written> written = new ConcurrentHashMap<>();
 
   private final Optional<ObjectCipher> cipher;
-  private final int featureLevel;
   private final DocumentCache cache;
 
   /** The key that its marker should name, if it was opened without one. */
@@ -51,28 +48,17 @@ public final class Repository {
   private Repository(
       ObjectStore store,
       Optional<ObjectCipher> cipher,
-      int featureLevel,
       DocumentCache cache,
       Optional<String> unmarked) {
     this.unmarked = unmarked;
     this.cache = cache;
     this.store = store;
     this.cipher = cipher;
-    this.featureLevel = featureLevel;
-  }
-
-  /** The same repository, for writers that may store what this feature level allows. */
-  public Repository atLevel(int featureLevel) {
-    return new Repository(store, cipher, featureLevel, cache, unmarked);
   }
 
   /** The same repository, for scans and deletions that need not read unchanged documents again. */
   public Repository caching(DocumentCache documents) {
-    return new Repository(store, cipher, featureLevel, documents, unmarked);
-  }
-
-  boolean bundlesTombstones() {
-    return Feature.TOMBSTONE_BUNDLES.enabledAt(featureLevel);
+    return new Repository(store, cipher, documents, unmarked);
   }
 
   /**
@@ -92,7 +78,6 @@ public final class Repository {
       return new Repository(
           store,
           key.map(ObjectCipher::new),
-          FeatureLevel.FIRST,
           DocumentCache.NONE,
           marked.isPresent() ? Optional.empty() : Optional.of(needed));
     }
@@ -277,16 +262,7 @@ public final class Repository {
   }
 
   private boolean usesChecks(int sections) {
-    return Feature.BACKUP_CHECK_RECORDS.enabledAt(featureLevel)
-        && sections >= CheckRecord.SECTIONS_MIN;
-  }
-
-  boolean recordsProgress() {
-    return Feature.RESUMPTION.enabledAt(featureLevel);
-  }
-
-  boolean recordsExtents() {
-    return Feature.BACKUP_EXTENTS.enabledAt(featureLevel);
+    return sections >= CheckRecord.SECTIONS_MIN;
   }
 
   VolumeObjects of(String volume) {

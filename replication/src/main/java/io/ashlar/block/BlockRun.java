@@ -69,16 +69,6 @@ public record BlockRun(
     return Arrays.asList(kinds).contains(kind);
   }
 
-  /** Whether it does not even say which version of some block is damaged. */
-  public boolean hasUnknown() {
-    for (int i = 0; i < kinds.length; i++) {
-      if (isUnknown(i)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** The same of block {@code index}. */
   public boolean isUnknown(int index) {
     return kinds[index] == BlockKind.CORRUPT && versions[index] == Version.NONE;

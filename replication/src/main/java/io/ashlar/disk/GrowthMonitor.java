@@ -42,9 +42,6 @@ public final class GrowthMonitor {
   /** Needs hardly any heap, and may be what relieves a full pool. */
   private static final long SMALL_GROWTH_BYTES = 1L << 40;
 
-  /** What 0.3.0 can address. */
-  private static final long RELEASED_BYTES_MAX = 16L << 40;
-
   private final NodeBudget node;
   private final Path path;
   private final FileDisk disk;
@@ -127,11 +124,11 @@ public final class GrowthMonitor {
 
   private void poll() {
     long formatted = store.formattedBytes();
-    long most = node.mayDowngrade() ? RELEASED_BYTES_MAX : DISK_BYTES_MAX;
+
     long step = isFilling() ? Math.clamp(formatted / 4, FREE_BYTES_MIN, STEP_BYTES_MAX) : 0;
     if (!store.failed()) {
       disk.refreshSize(
-          (fd, device) -> usableBytes(fd, device, formatted, step, most),
+          (fd, device) -> usableBytes(fd, device, formatted, step, DISK_BYTES_MAX),
           () -> store.grow(() -> grown(formatted)));
     }
   }

@@ -14,10 +14,6 @@ public final class KeySources implements AutoCloseable {
   private final Dependencies dependencies;
   private final VaultRenewal renewal = new VaultRenewal();
 
-  public KeySources(Optional<Path> keyFile, Optional<Path> vaultLoginDir) {
-    this(keyFile, vaultLoginDir, new Dependencies(System::nanoTime));
-  }
-
   public KeySources(
       Optional<Path> keyFile, Optional<Path> vaultLoginDir, Dependencies dependencies) {
     this.dependencies = dependencies;

@@ -1,6 +1,5 @@
 package io.ashlar.model;
 
-
 /**
  * A block of a volume, or of one of its snapshots, in one number. The blocks of the volume itself
  * are their own addresses; neighbours have neighbouring addresses.

@@ -8,11 +8,6 @@ import io.ashlar.model.internal.CloneLink;
  */
 public record CloneSource(VolumeId volume, Snapshot snapshot, CloneLink link) {
 
-  /** The source of a full clone. */
-  public CloneSource(VolumeId volume, Snapshot snapshot) {
-    this(volume, snapshot, CloneLink.NONE);
-  }
-
   public CloneSource withLink(CloneLink next) {
     return new CloneSource(volume, snapshot, next);
   }

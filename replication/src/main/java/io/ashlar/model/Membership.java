@@ -38,16 +38,14 @@ public record Membership(
     @StoredAs("members") List<Member> members,
     @StoredAs("snapshots") List<Snapshot> snapshots,
     @StoredAs("rollback") Integer rollback,
-    @StoredAs(value = "rollbackUnstarted", since = 2) Optional<Boolean> rollbackUnstarted,
-    @StoredAs(value = "multiAttachments", since = 3) List<MultiAttachment> multiAttachments,
-    @StoredAs(value = "durability", since = 6) Optional<Durability> durability,
-    @StoredAs(value = "rollbackProgress", since = 6) Optional<RollbackProgress> rollbackProgress) {
+    @StoredAs(value = "rollbackUnstarted", omitEmpty = true) Optional<Boolean> rollbackUnstarted,
+    @StoredAs(value = "multiAttachments", omitEmpty = true) List<MultiAttachment> multiAttachments,
+    @StoredAs(value = "durability", omitEmpty = true) Optional<Durability> durability,
+    @StoredAs(value = "rollbackProgress", omitEmpty = true)
+        Optional<RollbackProgress> rollbackProgress) {
 
   /** See {@link #generationOf}. */
   public static final long NOT_ATTACHED = -1;
-
-  /** The feature level from which coordinators record that a rollback starts to write. */
-  public static final int CANCEL_ROLLBACK_LEVEL = 2;
 
   public Membership {
     members = List.copyOf(members);

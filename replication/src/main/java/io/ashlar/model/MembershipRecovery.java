@@ -49,57 +49,7 @@ public final class MembershipRecovery {
       View view,
       List<Snapshot> snapshots,
       String pool,
-      Optional<ReplicaVersions> versions) {
-    /** From a node that reports no versions. */
-    public Copy(
-        NodeId node,
-        long replica,
-        long incarnation,
-        int promisedEpoch,
-        long sizeBytes,
-        long mappedBytes,
-        boolean whole,
-        View view,
-        List<Snapshot> snapshots,
-        String pool) {
-      this(
-          node,
-          replica,
-          incarnation,
-          promisedEpoch,
-          sizeBytes,
-          mappedBytes,
-          whole,
-          view,
-          snapshots,
-          pool,
-          Optional.empty());
-    }
-
-    /** From a node that does not name the pool. */
-    public Copy(
-        NodeId node,
-        long replica,
-        long incarnation,
-        int promisedEpoch,
-        long sizeBytes,
-        long mappedBytes,
-        boolean whole,
-        View view,
-        List<Snapshot> snapshots) {
-      this(
-          node,
-          replica,
-          incarnation,
-          promisedEpoch,
-          sizeBytes,
-          mappedBytes,
-          whole,
-          view,
-          snapshots,
-          "");
-    }
-  }
+      Optional<ReplicaVersions> versions) {}
 
   /**
    * @param copies the volume's replicas on all nodes that responded

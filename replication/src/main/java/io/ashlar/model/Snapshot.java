@@ -2,7 +2,6 @@ package io.ashlar.model;
 
 import static io.ashlar.model.Invariants.check;
 
-
 /**
  * A snapshot of a volume is a version: it holds, of every block, what had the highest version up to
  * this one. So replicas need no agreement about a moment to have the same.

@@ -20,9 +20,12 @@ public @interface StoredAs {
   /** Whether the field identifies its object: unknown fields follow the identity on rewrite. */
   boolean identity() default false;
 
+  /** Whether the field is left out while it is empty. A missing one then reads as empty. */
+  boolean omitEmpty() default false;
+
   /**
-   * The {@link FeatureLevel} that introduced the field. Fields above the first level are omitted
-   * while empty, and may be non-empty only once the cluster has reached that level.
+   * The {@link FeatureLevel} that introduced the field, if that is above the minimum. The field is
+   * then omitted while empty, and may be non-empty only once the cluster has reached that level.
    */
-  int since() default FeatureLevel.FIRST;
+  int since() default FeatureLevel.MINIMUM;
 }

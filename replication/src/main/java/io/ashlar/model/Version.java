@@ -2,7 +2,6 @@ package io.ashlar.model;
 
 import static io.ashlar.model.Invariants.check;
 
-
 /**
  * The version of a block: an epoch and a sequence, kept as a plain {@code long} because there is
  * one per block. Versions are positive, and compare as their epochs and then their sequences.

@@ -22,64 +22,6 @@ public record VolumeView(
     IoLimits limits,
     ReadRouting reads,
     Optional<PeerAdvice> advice) {
-  /** Without advice. */
-  public VolumeView(
-      VolumeId volume,
-      long revision,
-      long sizeBytes,
-      int replicas,
-      FailureMode failureMode,
-      Compression compression,
-      Membership membership,
-      IoLimits limits,
-      ReadRouting reads) {
-    this(
-        volume,
-        revision,
-        sizeBytes,
-        replicas,
-        failureMode,
-        compression,
-        membership,
-        limits,
-        reads,
-        Optional.empty());
-  }
-
-  /** With all reads on the nearest replica. */
-  public VolumeView(
-      VolumeId volume,
-      long revision,
-      long sizeBytes,
-      int replicas,
-      FailureMode failureMode,
-      Compression compression,
-      Membership membership,
-      IoLimits limits) {
-    this(
-        volume,
-        revision,
-        sizeBytes,
-        replicas,
-        failureMode,
-        compression,
-        membership,
-        limits,
-        ReadRouting.UNKNOWN);
-  }
-
-  /** Without I/O limits. */
-  public VolumeView(
-      VolumeId volume,
-      long revision,
-      long sizeBytes,
-      int replicas,
-      FailureMode failureMode,
-      Compression compression,
-      Membership membership) {
-    this(
-        volume, revision, sizeBytes, replicas, failureMode, compression, membership, IoLimits.NONE);
-  }
 
   /** In-sync copies that writes need. */
   public int copiesToWrite() {

@@ -1,6 +1,5 @@
 package io.ashlar.protocol;
 
-
 /**
  * Counters of one coordinator instance, for metrics and the simulation's summary. Loop thread only.
  */

@@ -4,7 +4,6 @@ import io.ashlar.block.BlockRequest;
 import io.ashlar.block.Payload;
 import io.ashlar.env.Link;
 import io.ashlar.env.RecordStore;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.VolumeId;
@@ -61,10 +60,5 @@ public interface CoordinatorEffects {
   /** Whether this node's daemon is about to stop. */
   default boolean isNodeStopping() {
     return false;
-  }
-
-  /** The cluster feature level in force. */
-  default int featureLevel() {
-    return FeatureLevel.FIRST;
   }
 }

@@ -90,7 +90,7 @@ public final class CoordinatorMachine {
   private final Members members;
   private final SealRounds rounds;
   private final ResyncScheduler resyncs;
-  private final BooleanSupplier prepareResync;
+  private final BooleanSupplier resyncAllowsSnapshot;
   private final Reconfiguration reconfiguration;
   private final Takeover takeover;
   private final WritePipeline writes;
@@ -142,7 +142,7 @@ public final class CoordinatorMachine {
     this.snapshots = new SnapshotPath(context, writes, flushes);
     this.comparison = new ReplicaComparison(context, writes, snapshots);
     this.resyncs = new ResyncScheduler(context, writes, snapshots, throttle, timing, counters);
-    this.prepareResync = resyncs::prepareForSnapshot;
+    this.resyncAllowsSnapshot = resyncs::allowsSnapshot;
     context.sets().connect(resyncs);
 
     if (opening.inUse()) {
@@ -417,18 +417,6 @@ public final class CoordinatorMachine {
       long doneBytes,
       long leftBytes,
       long bytesPerSecond) {
-    public Progress(
-        long replica, String state, long extentsDone, long extentsLeft, long startedAt) {
-      this(
-          replica,
-          state,
-          extentsDone,
-          extentsLeft,
-          startedAt,
-          extentsDone * Blocks.EXTENT_BYTES,
-          extentsLeft * Blocks.EXTENT_BYTES,
-          0);
-    }
 
     /** At the recent rate; 0 if that is unknown. */
     public long secondsLeft() {
@@ -567,7 +555,7 @@ public final class CoordinatorMachine {
       members.renew(context.epoch(), writes.watermark(), attemptOpen, context.now());
     }
     if (status.hasServed()) {
-      snapshots.pump(prepareResync, state() == CoordinatorState.SERVING && !closeRequested);
+      snapshots.pump(resyncAllowsSnapshot, state() == CoordinatorState.SERVING && !closeRequested);
     }
     if (rollback.isPresent()) {
       rollBack(rollback.get());

@@ -2,7 +2,6 @@ package io.ashlar.protocol;
 
 import io.ashlar.env.Link;
 import io.ashlar.model.CloneSource;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.wire.Message;
@@ -20,11 +19,6 @@ public interface ReplicaEffects {
 
   /** Logs one line. */
   void log(VolumeId volume, String event);
-
-  /** The cluster feature level in force. */
-  default int featureLevel() {
-    return FeatureLevel.FIRST;
-  }
 
   /** The snapshots that the volume's replica has to keep when its coordinator wants only these. */
   default List<Snapshot> snapshotsToKeep(VolumeId volume, List<Snapshot> wanted) {

@@ -47,17 +47,6 @@ public final class ReplicaMachine {
   private final ResyncSource source;
   private final EpochGuard epochs;
 
-  /** A replica whose resyncs are not subject to a node's budget. */
-  public ReplicaMachine(
-      long cluster,
-      ReplicaStore store,
-      ReplicaEffects effects,
-      Timing timing,
-      long startId,
-      String host) {
-    this(cluster, store, effects, timing, startId, host, ResyncBudget.unlimited());
-  }
-
   /**
    * @param startId random per process start, so that coordinators detect a restart
    * @param host identifies this boot of the host; if unchanged, there was no power loss
@@ -75,17 +64,12 @@ public final class ReplicaMachine {
     this.effects = effects;
     this.metaWriter = new MetaWriter(store);
     this.status = new ReplicaStatus(cluster, startId, host, store, metaWriter);
-    this.blockIo =
-        new BlockIo(
-            store,
-            metaWriter,
-            timing,
-            new QueueTimer(store, effects::nanos, effects::featureLevel));
+    this.blockIo = new BlockIo(store, metaWriter, timing, new QueueTimer(store, effects::nanos));
     this.marker = new RunMarker(status, store, metaWriter, blockIo, effects);
     this.sessions = new SessionTable(status, store);
     this.lease = new LeaseGrantor(status, store, blockIo);
     this.resync = new ResyncTarget(status, store, metaWriter, blockIo, effects, ticket);
-    this.source = new ResyncSource(status, store, blockIo, ticket);
+    this.source = new ResyncSource(status, store, blockIo);
     this.epochs =
         new EpochGuard(status, store, metaWriter, blockIo, lease, sessions, resync, effects);
   }
@@ -190,7 +174,7 @@ public final class ReplicaMachine {
   public void shutDown(String reason) {
     effects.log(meta().volume(), "event=replica_closed reason=\"" + reason + "\"");
     sessions.endAll();
-    resync.abort(reason);
+    resync.abort();
   }
 
   /**
@@ -210,7 +194,7 @@ public final class ReplicaMachine {
   public void partLost() {
     effects.log(meta().volume(), String.format("event=part_lost replica=%x", meta().replica()));
     sessions.endAll();
-    resync.abort("disk lost");
+    resync.abort();
   }
 
   /** The connection has closed. */
@@ -290,15 +274,9 @@ public final class ReplicaMachine {
                   keep.watermark(),
                   effects.snapshotsToKeep(meta().volume(), keep.snapshots())));
       case Message.Sync sync -> blockIo.sync(session, sync, status.isTrusted());
-      case Message.BeginAttempt begin -> resync.begin(session, begin);
-      case Message.Pull pull -> resync.pull(session, pull);
-      case Message.ListExtents list -> source.listExtents(session, list);
-      case Message.Digest digest -> source.digest(session, digest);
-      case Message.RaiseExtents raise -> resync.raiseExtents(session, raise);
       case Message.PrepareJoin prepare -> resync.prepareJoin(session, prepare);
       case Message.FinishJoin finish -> resync.finishJoin(session, finish);
       case Message.MarkClean mark -> marker.markClean(session, mark);
-      case Message.PullExtent pull -> source.serveExtent(session, pull, status.isTrusted());
     }
   }
 

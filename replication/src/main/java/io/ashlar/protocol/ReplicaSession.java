@@ -60,10 +60,6 @@ public final class ReplicaSession {
 
   private boolean ended;
 
-  public ReplicaSession(Link<Message> link, ReplicaStore store, CoordinatorRef from) {
-    this(link, store, from, new Allowance());
-  }
-
   public ReplicaSession(
       Link<Message> link, ReplicaStore store, CoordinatorRef from, Allowance allowance) {
     this.allowance = allowance;

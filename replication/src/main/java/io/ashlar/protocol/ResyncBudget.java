@@ -41,10 +41,8 @@ public final class ResyncBudget {
    * A request to transfer one part.
    *
    * @param inSync number of the volume's in-sync replicas
-   * @param retriesForever false for a coordinator of the first release, which restarts the resync
-   *     from the beginning after 20 deferrals
    */
-  public record Demand(ResyncHint hint, int inSync, int extents, boolean retriesForever) {}
+  public record Demand(ResyncHint hint, int inSync, int extents) {}
 
   /** A waiting part. It is started or deferred at most once. */
   public interface Part {
@@ -208,13 +206,6 @@ public final class ResyncBudget {
       return clock;
     }
 
-    /** Keeps the slot during work other than a transfer. */
-    public void keepAlive() {
-      if (state == State.IDLE) {
-        since = clock.nanos();
-      }
-    }
-
     public void completed() {
       begun = false;
       failedBefore = false;
@@ -263,8 +254,7 @@ public final class ResyncBudget {
       }
       if (state != State.WAITING) {
         release();
-      } else if (begun && !demand.retriesForever && !part.isStale()) {
-        start(now); // out of turn: restarted again and again, it might never complete
+
       } else {
         transitionTo(State.IDLE, now);
         part.defer();

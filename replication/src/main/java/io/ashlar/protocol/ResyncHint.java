@@ -5,9 +5,8 @@ import java.util.Optional;
 /**
  * What the target's {@link ResyncBudget} needs to rank a resync and only the coordinator knows.
  *
- * <p>It travels in the top byte of the request id of a PULL: bit 62 is {@code writesBlocked}, bits
- * 56 to 61 are {@code sizeClass}. Request ids are opaque and count up from 1, so nodes of the first
- * release echo the byte as targets and leave it 0 as coordinators. It affects scheduling only.
+ * <p>It travels in the top byte of the request id of a SWEEP_ADVANCE: bit 62 is {@code
+ * writesBlocked}, bits 56 to 61 are {@code sizeClass}. It affects scheduling only.
  *
  * @param writesBlocked the volume has fewer in-sync replicas than its failure mode requires
  * @param sizeClass bit length of the number of extents left to pull; 1 to 63

@@ -73,9 +73,6 @@ final class CrossLoopLink implements Link.Handler<Message> {
           new Message.Write(
               it.request(), it.epoch(), it.watermark(), it.mode(), lend(it.run(), back));
       case Message.Data it -> new Message.Data(it.request(), lend(it.run(), back));
-      case Message.ExtentData it ->
-          new Message.ExtentData(
-              it.request(), it.attempt(), it.startId(), it.extentVersion(), lend(it.run(), back));
       case Forwarded.Request it -> it.withPayload(Mailbox.lend(it.payload(), back));
       case Forwarded.Response it -> it.withPayload(Mailbox.lend(it.payload(), back));
       default -> message;

@@ -6,7 +6,6 @@ import io.ashlar.env.Link;
 import io.ashlar.env.Timers;
 import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.model.CloneSource;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
@@ -40,7 +39,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -68,8 +66,6 @@ public final class ReplicaHost {
 
   private final ForwardingServers forwarding;
 
-  private final IntSupplier featureLevel;
-
   /** Shared by the node's hosts. */
   private final AtomicBoolean nodeStopping;
 
@@ -80,14 +76,7 @@ public final class ReplicaHost {
   private volatile BulkBudget bulkBudget = BulkBudget.NONE;
 
   public ReplicaHost(NodePorts ports, StoreEngine engine) {
-    this(ports, engine, () -> FeatureLevel.FIRST);
-  }
-
-  /**
-   * @param featureLevel the cluster feature level in force; thread-safe
-   */
-  public ReplicaHost(NodePorts ports, StoreEngine engine, IntSupplier featureLevel) {
-    this(ports, engine, featureLevel, new CopyOnWriteArrayList<>());
+    this(ports, engine, new CopyOnWriteArrayList<>());
     hosts.add(this);
   }
 
@@ -95,20 +84,18 @@ public final class ReplicaHost {
    * A host without a pool, which only routes links to its siblings, so that pools can start in any
    * order. It must not be started.
    */
-  public static ReplicaHost router(NodePorts ports, IntSupplier featureLevel) {
-    return new ReplicaHost(ports, null, featureLevel);
+  public static ReplicaHost router(NodePorts ports) {
+    return new ReplicaHost(ports, null);
   }
 
   /** A host for another pool of this node, on the loop of these ports. Any thread. */
   public ReplicaHost sibling(NodePorts itsPorts, StoreEngine itsEngine) {
-    ReplicaHost sibling = new ReplicaHost(itsPorts, itsEngine, featureLevel, hosts);
+    ReplicaHost sibling = new ReplicaHost(itsPorts, itsEngine, hosts);
     hosts.add(sibling);
     return sibling;
   }
 
-  private ReplicaHost(
-      NodePorts ports, StoreEngine engine, IntSupplier featureLevel, List<ReplicaHost> hosts) {
-    this.featureLevel = featureLevel;
+  private ReplicaHost(NodePorts ports, StoreEngine engine, List<ReplicaHost> hosts) {
     this.hosts = hosts;
     this.forwarding = hosts.isEmpty() ? new ForwardingServers() : hosts.getFirst().forwarding;
     this.nodeStopping = hosts.isEmpty() ? new AtomicBoolean() : hosts.getFirst().nodeStopping;
@@ -213,11 +200,6 @@ public final class ReplicaHost {
   /** Any thread. */
   public NodePorts ports() {
     return ports;
-  }
-
-  /** Any thread. */
-  public int featureLevel() {
-    return featureLevel.getAsInt();
   }
 
   private void tick() {
@@ -541,11 +523,6 @@ public final class ReplicaHost {
 
     Effects(Culprit culprit) {
       this.culprit = culprit;
-    }
-
-    @Override
-    public int featureLevel() {
-      return ReplicaHost.this.featureLevel();
     }
 
     @Override

@@ -257,11 +257,6 @@ public final class VolumeCoordinator implements BlockDevice {
     }
 
     @Override
-    public int featureLevel() {
-      return replicas.featureLevel();
-    }
-
-    @Override
     public void recordChanged() {
       listener.recordChanged(VolumeCoordinator.this);
     }

@@ -34,11 +34,6 @@ public final class StoreCounters {
     return lostNodes;
   }
 
-  /** Corrupt segment summaries found by scrubbing. */
-  public long damagedSummaries() {
-    return damagedSummaries;
-  }
-
   /** Bytes that scrubbing has read. */
   public long scrubbedBytes() {
     return scrubbedBytes;

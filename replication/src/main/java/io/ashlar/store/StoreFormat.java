@@ -163,7 +163,7 @@ public final class StoreFormat {
     return places;
   }
 
-  /** Of the first region. {@link LogStore#grow} adds the others, if the feature level allows. */
+  /** Of the first region. {@link LogStore#grow} adds the others. */
   private static int segmentCount(Disk disk, int segmentBytes) throws StoreOpenException {
     long count = (disk.sizeBytes() - Format.DATA_OFFSET) / segmentBytes;
     if (count < Format.SEGMENTS_MIN) {

@@ -2,7 +2,6 @@ package io.ashlar.sys;
 
 import com.sun.jna.Native;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -119,14 +118,5 @@ public final class DeviceNodes {
   public static DeviceNumber numberIn(Path sysfs) throws IOException {
     String[] parts = Files.readString(sysfs.resolve("dev")).strip().split(":", 2);
     return new DeviceNumber(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
-  }
-
-  /** The number of an existing loop device. */
-  public static DeviceNumber loopNumber(int index) {
-    try {
-      return diskNumber("loop" + index);
-    } catch (IOException missing) {
-      throw new UncheckedIOException(missing);
-    }
   }
 }

@@ -131,25 +131,6 @@ final class BodyReader {
     return extents;
   }
 
-  /** Addresses of extents, perhaps of a snapshot. */
-  long[] extentAddresses() throws FrameException {
-    long[] extents = longs();
-    for (long extent : extents) {
-      checkExtentAddress(extent);
-    }
-    return extents;
-  }
-
-  long extentAddress() throws FrameException {
-    long extent = i64();
-    checkExtentAddress(extent);
-    return extent;
-  }
-
-  private static void checkExtentAddress(long extent) throws FrameException {
-    require(extent >= 0 && extent <= Long.MAX_VALUE / EXTENT_BLOCKS, "extent address %s", extent);
-  }
-
   /** Oldest first. */
   List<Snapshot> snapshots() throws FrameException {
     int count = count(SNAPSHOT_BYTES);
@@ -177,12 +158,6 @@ final class BodyReader {
       require(ascends, "ranges of extents in disorder");
     }
     return ranges;
-  }
-
-  long extent() throws FrameException {
-    long extent = i64();
-    checkExtent(extent);
-    return extent;
   }
 
   private static void checkExtent(long extent) throws FrameException {

@@ -1,7 +1,10 @@
 package io.ashlar.wire;
 
+import java.util.Arrays;
+
 /**
- * What a frame says; the codes are sent: append only. docs/internals/protocol.md lists the bodies.
+ * What a frame says; the codes are sent: append only. Codes 16 to 21, 25, 26 and 30 are retired,
+ * and must not be used again. docs/internals/protocol.md lists the bodies.
  */
 public enum Command {
   HELLO(1),
@@ -19,21 +22,12 @@ public enum Command {
   DATA(13),
   SYNC(14),
   DONE(15),
-  BEGIN_ATTEMPT(16),
-  PULL(17),
-  LIST_EXTENTS(18),
-  EXTENTS(19),
-  DIGEST(20),
-  DIGESTS(21),
   PREPARE_JOIN(22),
   FINISH_JOIN(23),
   PULL_HELLO(24),
-  PULL_EXTENT(25),
-  EXTENT_DATA(26),
   BEGUN(27),
   KEEP_SNAPSHOTS(28),
   MARK_CLEAN(29),
-  RAISE_EXTENTS(30),
   FORWARD_OPEN(31),
   FORWARD_SERVING(32),
   FORWARD_PING(33),
@@ -55,7 +49,8 @@ public enum Command {
   FLUSH_NOTICE(49),
   RESERVE(50);
 
-  private static final Command[] BY_CODE = new Command[values().length + 1];
+  private static final Command[] BY_CODE =
+      new Command[Arrays.stream(values()).mapToInt(Command::code).max().orElseThrow() + 1];
 
   static {
     for (Command command : values()) {
@@ -74,7 +69,7 @@ public enum Command {
   }
 
   static Command ofCode(int code) throws FrameException {
-    if (code <= 0 || code >= BY_CODE.length) {
+    if (code <= 0 || code >= BY_CODE.length || BY_CODE[code] == null) {
       throw new FrameException("unknown command " + code);
     }
     return BY_CODE[code];

@@ -220,58 +220,16 @@ public interface Message {
   // ---- resync, coordinator to target
 
   /**
-   * Opens a resync attempt at a target; answered by {@link Begun} once {@code incomplete} is
-   * durable.
-   *
-   * @param snapshots that the volume has, oldest first
-   */
-  record BeginAttempt(
-      long request,
-      int epoch,
-      long attempt,
-      long lastInSync,
-      boolean empty,
-      List<Snapshot> snapshots)
-      implements Ordered {}
-
-  /**
    * The attempt is open.
    *
    * @param base blocks with higher versions may be wrong
-   * @param newestSnapshot the number of the newest snapshot that is complete on the target, with
-   *     all older ones; 0 if there is none
    * @param fresh the first and last extent of each range whose disk was lost, so that every block
    *     may be wrong; ascending
    */
-  record Begun(long request, long base, int newestSnapshot, long[] fresh) implements Message {}
+  record Begun(long request, long base, long[] fresh) implements Message {}
 
   /** Where a target may pull from. */
   record Source(long replica, long incarnation, String node, long startId) {}
-
-  /** A part of the delta for the target to pull; answered by {@link Done}. */
-  record Pull(
-      long request, int epoch, long attempt, long liveFrom, long[] extents, List<Source> sources)
-      implements Ordered {}
-
-  /** Asks for extents whose version is above this one. */
-  record ListExtents(long request, int epoch, long aboveVersion, long fromExtent)
-      implements Ordered {}
-
-  /** Extents in ascending order. {@code nextExtent} continues the listing, and is -1 at its end. */
-  record Extents(long request, long[] extents, long nextExtent) implements Message {}
-
-  /**
-   * Raises the target's versions of extents whose content already matches, so that its later
-   * listings are right. The extents are in ascending order.
-   */
-  record RaiseExtents(long request, int epoch, long attempt, long version, long[] extents)
-      implements Ordered {}
-
-  /** Asks for digests of (version, checksum) of the mapped blocks of these extents. */
-  record Digest(long request, int epoch, long[] extents) implements Ordered {}
-
-  /** One digest for each extent. */
-  record Digests(long request, long[] digests) implements Message {}
 
   /** Makes the target sync, and store the drained version as its durable version after the join. */
   record PrepareJoin(long request, int epoch, long attempt, long drained) implements Ordered {}
@@ -299,16 +257,4 @@ public interface Message {
       int epoch,
       long attempt)
       implements Message {}
-
-  /** Asks a source for one extent. */
-  record PullExtent(long request, int epoch, long attempt, long extent) implements Ordered {}
-
-  /** One extent, verbatim, with the source's start id and its extent version. */
-  record ExtentData(long request, long attempt, long startId, long extentVersion, BlockRun run)
-      implements Message {
-    @Override
-    public void discard() {
-      run.release();
-    }
-  }
 }

@@ -2,28 +2,19 @@ package io.ashlar.wire;
 
 import io.ashlar.block.Payload;
 import io.ashlar.model.VolumeId;
-import io.ashlar.wire.Message.BeginAttempt;
 import io.ashlar.wire.Message.Begun;
 import io.ashlar.wire.Message.Data;
-import io.ashlar.wire.Message.Digest;
-import io.ashlar.wire.Message.Digests;
 import io.ashlar.wire.Message.Done;
-import io.ashlar.wire.Message.ExtentData;
-import io.ashlar.wire.Message.Extents;
 import io.ashlar.wire.Message.Fenced;
 import io.ashlar.wire.Message.FinishJoin;
 import io.ashlar.wire.Message.Hello;
 import io.ashlar.wire.Message.KeepSnapshots;
-import io.ashlar.wire.Message.ListExtents;
 import io.ashlar.wire.Message.MarkClean;
 import io.ashlar.wire.Message.Ordered;
 import io.ashlar.wire.Message.Outcome;
 import io.ashlar.wire.Message.Pending;
 import io.ashlar.wire.Message.PrepareJoin;
-import io.ashlar.wire.Message.Pull;
-import io.ashlar.wire.Message.PullExtent;
 import io.ashlar.wire.Message.PullHello;
-import io.ashlar.wire.Message.RaiseExtents;
 import io.ashlar.wire.Message.Read;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Release;
@@ -95,7 +86,6 @@ public final class MessageCodec {
     return switch (message) {
       case Write write -> write.run().payload();
       case Data data -> data.run().payload();
-      case ExtentData data -> data.run().payload();
       case Forwarded forwarded -> forwarded.payload();
       default -> null;
     };
@@ -156,25 +146,13 @@ public final class MessageCodec {
         yield Command.DATA;
       }
       case Begun m -> {
-        to.i64(m.base()).i32(m.newestSnapshot()).longs(m.fresh());
+        to.i64(m.base()).i32(0).longs(m.fresh());
         yield Command.BEGUN;
-      }
-      case Extents m -> {
-        to.longs(m.extents()).i64(m.nextExtent());
-        yield Command.EXTENTS;
-      }
-      case Digests m -> {
-        to.longs(m.digests());
-        yield Command.DIGESTS;
       }
       case PullHello m -> {
         to.i64(m.cluster()).text(m.volume().value()).i64(m.replica()).i64(m.incarnation());
         to.i64(m.attempt());
         yield Command.PULL_HELLO;
-      }
-      case ExtentData m -> {
-        to.i64(m.attempt()).i64(m.startId()).i64(m.extentVersion()).run(m.run());
-        yield Command.EXTENT_DATA;
       }
       case Ordered m -> writeOrder(m, to);
       case Probe _ -> Command.PROBE;
@@ -214,22 +192,6 @@ public final class MessageCodec {
         to.i64(m.watermark());
         yield Command.SYNC;
       }
-      case BeginAttempt m -> {
-        to.i64(m.attempt()).i64(m.lastInSync()).bool(m.empty()).snapshots(m.snapshots());
-        yield Command.BEGIN_ATTEMPT;
-      }
-      case Pull m -> {
-        to.i64(m.attempt()).i64(m.liveFrom()).longs(m.extents()).sources(m.sources());
-        yield Command.PULL;
-      }
-      case ListExtents m -> {
-        to.i64(m.aboveVersion()).i64(m.fromExtent());
-        yield Command.LIST_EXTENTS;
-      }
-      case Digest m -> {
-        to.longs(m.extents());
-        yield Command.DIGEST;
-      }
       case PrepareJoin m -> {
         to.i64(m.attempt()).i64(m.drained());
         yield Command.PREPARE_JOIN;
@@ -242,15 +204,7 @@ public final class MessageCodec {
         to.i64(m.watermark()).snapshots(m.snapshots());
         yield Command.KEEP_SNAPSHOTS;
       }
-      case PullExtent m -> {
-        to.i64(m.attempt()).i64(m.extent());
-        yield Command.PULL_EXTENT;
-      }
       case MarkClean m -> Command.MARK_CLEAN;
-      case RaiseExtents m -> {
-        to.i64(m.attempt()).i64(m.version()).longs(m.extents());
-        yield Command.RAISE_EXTENTS;
-      }
     };
   }
 
@@ -319,20 +273,12 @@ public final class MessageCodec {
       case DATA -> new Data(request, in.run(payload));
       case SYNC -> new Sync(request, epoch, in.i64());
       case DONE -> new Done(request, outcome(in.u8()), in.i64(), in.i64());
-      case BEGIN_ATTEMPT ->
-          new BeginAttempt(request, epoch, in.i64(), in.i64(), in.bool(), in.snapshots());
-      case BEGUN -> new Begun(request, in.i64(), in.i32(), in.extentRanges());
-      case PULL -> new Pull(request, epoch, in.i64(), in.i64(), in.extentAddresses(), in.sources());
-      case LIST_EXTENTS -> new ListExtents(request, epoch, in.i64(), in.extent());
-      case EXTENTS -> new Extents(request, in.extents(), in.i64());
-      case DIGEST -> new Digest(request, epoch, in.extentAddresses());
-      case DIGESTS -> new Digests(request, in.longs());
+      case BEGUN -> begun(request, in);
       case PREPARE_JOIN -> new PrepareJoin(request, epoch, in.i64(), in.i64());
       case FINISH_JOIN -> new FinishJoin(request, epoch, in.i64());
       case PULL_HELLO ->
           new PullHello(
               request, in.i64(), new VolumeId(in.text()), in.i64(), in.i64(), epoch, in.i64());
-      case PULL_EXTENT -> new PullExtent(request, epoch, in.i64(), in.extentAddress());
       case KEEP_SNAPSHOTS -> new KeepSnapshots(request, epoch, in.i64(), in.snapshots());
       case MARK_CLEAN -> new MarkClean(request, epoch);
       case FORWARD_OPEN -> ForwardedCodec.open(request, in);
@@ -356,9 +302,13 @@ public final class MessageCodec {
       case FORWARD_ENDED -> new Forwarded.Ended(request, in.text());
       case FORWARD_REQUEST -> ForwardedCodec.request(request, in, payload);
       case FORWARD_RESPONSE -> ForwardedCodec.response(request, in, payload);
-      case RAISE_EXTENTS -> new RaiseExtents(request, epoch, in.i64(), in.i64(), in.extents());
-      case EXTENT_DATA -> new ExtentData(request, in.i64(), in.i64(), in.i64(), in.run(payload));
     };
+  }
+
+  private static Begun begun(long request, BodyReader in) throws FrameException {
+    long base = in.i64();
+    var _ = in.i32(); // reserved
+    return new Begun(request, base, in.extentRanges());
   }
 
   private static WriteMode mode(int code) throws FrameException {

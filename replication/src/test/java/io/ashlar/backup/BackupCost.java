@@ -15,7 +15,7 @@ public final class BackupCost {
 
   private final MemoryStore store = new MemoryStore();
   private final ModelVolume volume = new ModelVolume();
-  private final Repository repository;
+  private final Repository repository = Repository.openOrCreate(store);
 
   public record Requests(long backup, long pruning) {
     long total() {
@@ -23,15 +23,13 @@ public final class BackupCost {
     }
   }
 
-  private BackupCost(int level) {
-    repository = Repository.openOrCreate(store).atLevel(level);
-  }
+  private BackupCost() {}
 
   /**
    * @param packs in each GiB; 256 if it is full
    */
-  public static Requests measure(int gibibytes, int packs, int level) {
-    return new BackupCost(level).run(gibibytes, packs);
+  public static Requests measure(int gibibytes, int packs) {
+    return new BackupCost().run(gibibytes, packs);
   }
 
   private Requests run(int gibibytes, int packs) {

@@ -21,8 +21,12 @@ final class BackupImageTest {
   private final Repository repository = Repository.openOrCreate(store);
   private ModelVolume volume = new ModelVolume();
 
-  private Manifest backUp(int level, Manifest parent) {
-    return volume.backUp(repository.atLevel(level), volume.snapshot(), parent);
+  /**
+   * @param extents false for indexes without them, as releases up to 0.3.0 wrote
+   */
+  private Manifest backUp(boolean extents, Manifest parent) {
+    Manifest backup = volume.backUp(repository, volume.snapshot(), parent);
+    return extents ? backup : OldIndexes.withoutExtents(repository, backup);
   }
 
   private BlockSource open(Manifest backup) {
@@ -43,11 +47,11 @@ final class BackupImageTest {
     Random random = new Random(seed);
     long from = Pack.SECTION_BLOCKS - 2200;
     volume = new ModelVolume(Compression.LZ4, seed == 2).fill(from, 3000);
-    Manifest last = backUp(2 + (int) seed, null);
+    Manifest last = backUp(seed == 2, null);
     for (int round = 0; round < 40; round++) {
       random.ints(round % 10 == 0 ? 80 : 8, -50, 3050).forEach(it -> volume.fill(from + it, 1));
       volume.zero(from + random.nextInt(3000), 5);
-      last = backUp(random.nextInt(3, 5), last);
+      last = backUp(random.nextBoolean(), last);
     }
     try (BlockSource image = open(last)) {
       assertReads(image, from - 100, 3200);
@@ -59,12 +63,12 @@ final class BackupImageTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"4, 1", "3, 4"})
-  void aReadDownloadsFewPacks(int level, int packs) {
+  @CsvSource({"true, 1", "false, 4"})
+  void aReadDownloadsFewPacks(boolean extents, int packs) {
     volume.fill(0, 7 * Pack.BLOCKS_MAX);
-    Manifest full = backUp(level, null);
+    Manifest full = backUp(extents, null);
     volume.fill(0, 1).fill(7000, 1);
-    try (BlockSource image = open(backUp(level, full))) {
+    try (BlockSource image = open(backUp(extents, full))) {
       store.reads.clear();
       assertReads(image, 10, 20);
       assertReads(image, 30, 20);
@@ -75,7 +79,7 @@ final class BackupImageTest {
   @Test
   void anUnavailableObjectIsAnErrorAndNeverZeros() {
     volume.fill(0, 4);
-    Manifest backup = backUp(4, null);
+    Manifest backup = backUp(true, null);
     for (String key : store.keys("data/" + ModelVolume.ID + "/0/")) {
       try (BlockSource image = open(backup)) {
         byte[] content = store.objects.remove(key);
@@ -90,9 +94,9 @@ final class BackupImageTest {
   @Test
   void aLeaseDelaysPruningUntilItExpires() {
     volume.fill(0, 8);
-    Manifest parent = backUp(4, null);
+    Manifest parent = backUp(true, null);
     volume.fill(0, 1);
-    Manifest backup = backUp(4, parent);
+    Manifest backup = backUp(true, parent);
     try (var _ = new ReadLease(store, backup.id());
         BlockSource image = open(backup)) {
       assertThatThrownBy(() -> Pruner.delete(repository, ModelVolume.ID, backup.id()))

@@ -17,7 +17,6 @@ final class CheckRecordTest {
   private final MemoryStore store = new MemoryStore();
   private final ModelVolume volume = new ModelVolume();
   private final List<Manifest> live = new ArrayList<>();
-  private int level = 4;
 
   CheckRecordTest() {
     volume.sizeBytes = (long) CheckRecord.SECTIONS_MIN << 30;
@@ -27,7 +26,7 @@ final class CheckRecordTest {
   }
 
   private Repository repository() {
-    return Repository.openOrCreate(store).atLevel(level);
+    return Repository.openOrCreate(store);
   }
 
   /** One job. Returns the ids of the damaged backups. */
@@ -59,15 +58,8 @@ final class CheckRecordTest {
 
   @Test
   void requestsFollowTheChanges() {
-    assertThat(BackupCost.measure(200, 1, 4).total())
-        .isLessThan(BackupCost.measure(200, 1, 3).total() / 10);
-  }
-
-  @Test
-  void nothingIsRecordedBelowTheFeatureLevel() {
-    level = 3;
-    backUp();
-    assertThat(store.keys("checks/")).isEmpty();
+    int sections = 200;
+    assertThat(BackupCost.measure(sections, 1).total()).isLessThan(sections / 2);
   }
 
   @ParameterizedTest

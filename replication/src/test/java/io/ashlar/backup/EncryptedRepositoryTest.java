@@ -39,10 +39,9 @@ final class EncryptedRepositoryTest {
   private static Repository open(ObjectStore store, Keyring keyring) {
     String id = Repository.keyId(store).orElseThrow();
     return Repository.open(
-            store,
-            Optional.of(
-                RepositoryKeys.unlock(id, new RepositoryKeys(store).copiesOf(id), keyring).key()))
-        .atLevel(4);
+        store,
+        Optional.of(
+            RepositoryKeys.unlock(id, new RepositoryKeys(store).copiesOf(id), keyring).key()));
   }
 
   private Manifest backUp(Manifest parent) {

@@ -19,7 +19,7 @@ final class ManifestLineageTest {
           "",
           "group",
           1,
-          new Manifest.Volume("vol-1", "data", "", "", "", Map.of(), "", "", List.of()),
+          TestManifestVolumes.of("vol-1", "data", "", "", "", Map.of(), "", "", List.of()),
           new Manifest.Point(1, 1, 1, 1, 1, "FORMATTED", "ext4"),
           Manifest.Content.NONE);
 

@@ -16,7 +16,7 @@ final class ManifestMembersTest {
           "",
           "group",
           1,
-          new Manifest.Volume("vol", "", "", "", "", Map.of(), "", "", List.of()),
+          TestManifestVolumes.of("vol", "", "", "", "", Map.of(), "", "", List.of()),
           new Manifest.Point(1, 1, 1, 4096, 4096, "NEVER_FORMATTED", ""),
           Manifest.Content.NONE);
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.backup.internal.DocumentCache;
-import io.ashlar.model.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,9 +17,7 @@ final class MirrorCostTest {
   private final MemoryStore store = new MemoryStore();
   private final ModelVolume volume = new ModelVolume();
   private final Repository repository =
-      Repository.openOrCreate(store)
-          .atLevel(FeatureLevel.SUPPORTED)
-          .caching(new DocumentCache(32 << 20));
+      Repository.openOrCreate(store).caching(new DocumentCache(32 << 20));
   private final Deque<Manifest> kept = new ArrayDeque<>();
 
   private void backUp() {

@@ -90,7 +90,7 @@ final class ModelVolume implements VolumeSink {
         "",
         "group",
         1,
-        new Manifest.Volume(
+        TestManifestVolumes.of(
             ID,
             "model",
             "",

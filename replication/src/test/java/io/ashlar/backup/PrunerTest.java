@@ -80,7 +80,7 @@ final class PrunerTest {
       if (!key.startsWith("data/")) {
         return small.get(key, reader);
       }
-      String writer = ObjectNames.writer(new Listed(key, Instant.EPOCH).name());
+      String writer = ObjectNames.writer(new Listed(key, Instant.EPOCH, -1, "", false).name());
       try {
         return Optional.of(
             reader.read(new ByteArrayInputStream(key.contains("/root/") ? root(writer) : INDEX)));

@@ -3,7 +3,6 @@ package io.ashlar.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.backup.internal.ScratchSpace;
-import io.ashlar.model.internal.Feature;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,8 +25,7 @@ final class ResumedBackupTest {
   private final MemoryStore store = new MemoryStore();
   private final ModelVolume volume = new ModelVolume();
   private final AtomicLong blocksRead = new AtomicLong();
-  private Repository repository =
-      Repository.openOrCreate(store).atLevel(Feature.RESUMPTION.level());
+  private Repository repository = Repository.openOrCreate(store);
 
   private Manifest fill(boolean scattered) {
     List<Long> blocks = new ArrayList<>();
@@ -79,8 +77,7 @@ final class ResumedBackupTest {
     volume.assertRestores(repository, made.orElseThrow());
     assertThat(store.keys("progress/")).isEmpty();
     Repository other = Repository.openOrCreate(new MemoryStore());
-    assertThat(made)
-        .contains(volume.backUp(other.atLevel(Feature.RESUMPTION.level()), draft, null));
+    assertThat(made).contains(volume.backUp(other, draft, null));
   }
 
   @Test
@@ -125,13 +122,6 @@ final class ResumedBackupTest {
     assertThat(store.keys("progress/")).isNotEmpty();
 
     Pruner.delete(repository, ModelVolume.ID, draft.id());
-    assertThat(store.keys("progress/")).isEmpty();
-  }
-
-  @Test
-  void noProgressIsStoredBelowItsFeatureLevel() {
-    repository = repository.atLevel(Feature.RESUMPTION.level() - 1);
-    assertThat(attempt(fill(false), Optional.empty(), BLOCKS / 10)).isEmpty();
     assertThat(store.keys("progress/")).isEmpty();
   }
 }

@@ -27,7 +27,7 @@ final class KeySourcesTest {
     vault.rotate("ashlar");
     Files.writeString(login.resolve("address"), address(vault) + "/\n");
     Files.writeString(login.resolve("token"), vault.jwt);
-    sources = new KeySources(Optional.empty(), Optional.of(login));
+    sources = TestKeySourceses.of(Optional.empty(), Optional.of(login));
   }
 
   @AfterEach

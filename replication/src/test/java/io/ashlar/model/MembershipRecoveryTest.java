@@ -34,7 +34,17 @@ final class MembershipRecoveryTest {
   private static Copy copy(long replica, int epoch, Snapshot snapshot, Long... inSync) {
     View view = new View(epoch, List.of(inSync), 7, 4);
     return new Copy(
-        node(replica), replica, replica, epoch, 1 << 20, 4096, true, view, List.of(snapshot));
+        node(replica),
+        replica,
+        replica,
+        epoch,
+        1 << 20,
+        4096,
+        true,
+        view,
+        List.of(snapshot),
+        "",
+        Optional.empty());
   }
 
   private static final Snapshot KEPT = new Snapshot(1, 9);
@@ -87,7 +97,8 @@ final class MembershipRecoveryTest {
   @Test
   void aFencedCoordinatorDoesNotKnowBest() {
     View view = new View(10, List.of(1L, 2L), 7, 4);
-    Copy fenced = new Copy(node(2), 2, 2, 11, 1 << 20, 4096, true, view, List.of(KEPT));
+    Copy fenced =
+        new Copy(node(2), 2, 2, 11, 1 << 20, 4096, true, view, List.of(KEPT), "", Optional.empty());
     Heard heard = new Heard(List.of(fenced, copy(1, 10, KEPT, 1L, 2L)), List.of(recorded));
 
     Known known = (Known) MembershipRecovery.recover(recorded, heard);

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
@@ -69,16 +70,15 @@ final class FrameReaderTest {
 
   @Test
   void aLargeBodyInSmallPiecesIsRead() throws FrameException {
-    long[] extents = new long[20_000];
-    extents[19_999] = 77;
+    long[] extents = LongStream.range(0, 20_000).toArray();
     feed(frame(new Message.Refused(1, "hello")));
-    byte[] large = frame(new Message.Extents(2, extents, -1));
+    byte[] large = frame(new Message.Begun(2, 0, extents));
     for (int at = 0; at < large.length; at += 777) {
       feed(java.util.Arrays.copyOfRange(large, at, Math.min(large.length, at + 777)));
     }
 
     assertThat(read).hasSize(2);
-    assertThat(((Message.Extents) read.get(1)).extents()).isEqualTo(extents);
+    assertThat(((Message.Begun) read.get(1)).fresh()).isEqualTo(extents);
     assertThat(reader.inFrame()).isFalse();
   }
 
@@ -86,7 +86,7 @@ final class FrameReaderTest {
   void anExtentThatNoVolumeHasIsRefused() throws FrameException {
     feed(frame(new Message.Refused(1, "hello")));
 
-    assertThatThrownBy(() -> feed(frame(new Message.Digest(2, 1, new long[] {Long.MIN_VALUE}))))
+    assertThatThrownBy(() -> feed(frame(new Message.Begun(2, 0, new long[] {Long.MIN_VALUE, 0}))))
         .isInstanceOf(FrameException.class)
         .hasMessageContaining("extent");
   }

@@ -18,7 +18,7 @@ public final class CompetingResync implements ResyncBudget.Part {
   }
 
   public void request() {
-    ticket.request(new ResyncBudget.Demand(ResyncHint.of(true, 1), 1, 1, true), this);
+    ticket.request(new ResyncBudget.Demand(ResyncHint.of(true, 1), 1, 1), this);
   }
 
   @Override

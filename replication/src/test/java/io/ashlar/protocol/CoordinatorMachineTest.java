@@ -14,22 +14,19 @@ import io.ashlar.model.MembershipRules;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
-import io.ashlar.wire.Message.BeginAttempt;
 import io.ashlar.wire.Message.Data;
-import io.ashlar.wire.Message.Digest;
-import io.ashlar.wire.Message.Digests;
 import io.ashlar.wire.Message.Done;
 import io.ashlar.wire.Message.Fenced;
 import io.ashlar.wire.Message.KeepSnapshots;
 import io.ashlar.wire.Message.Outcome;
-import io.ashlar.wire.Message.Pull;
-import io.ashlar.wire.Message.RaiseExtents;
+import io.ashlar.wire.Message.PrepareJoin;
 import io.ashlar.wire.Message.Read;
 import io.ashlar.wire.Message.Renew;
 import io.ashlar.wire.Message.Seal;
 import io.ashlar.wire.Message.Sync;
 import io.ashlar.wire.Message.Write;
 import io.ashlar.wire.Message.WriteRange;
+import io.ashlar.wire.internal.Sweep;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -341,9 +338,8 @@ final class CoordinatorMachineTest {
     assertThat(cluster.membership().inSync()).containsExactly(1L, 2L);
   }
 
-  /** Another one may have to get that from it, even if it had all of it at once. */
   @Test
-  void whoGetsASnapshotIsToldWhatWasWritten() {
+  void aResyncBeginsWithTheSnapshotsThatItsTargetMissed() {
     ScriptedCluster cluster =
         new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.OUTDATED);
     ScriptedMember target = cluster.member(3);
@@ -353,10 +349,11 @@ final class CoordinatorMachineTest {
     cluster.pass(100);
     assertThat(taken).isCompleted();
 
-    target.keepBack(KeepSnapshots.class);
+    target.keepBack(Sweep.Begin.class);
     target.answerKeptBack();
-    cluster.passUntil(any -> target.hasKeptBack());
-    assertThat(target.heard(RaiseExtents.class)).isNotEmpty();
+    cluster.passUntil(_ -> target.hasKeptBack());
+    assertThat(target.heard(Sweep.Begin.class).getFirst().snapshots())
+        .containsExactly(taken.join().orElseThrow());
   }
 
   /** Or a power loss could take what the snapshot is said to hold. */
@@ -374,44 +371,24 @@ final class CoordinatorMachineTest {
     assertThat(taken).isCompleted();
   }
 
-  /** One that only some members have yet would count as a difference, or hide one. */
+  /** The target stores the drained version as durable, so every member must have applied it. */
   @Test
-  void whereAWriteIsInFlightCopiesAreComparedAgainAfterIt() {
+  void aJoinWaitsForTheWritesInFlight() {
     ScriptedCluster cluster =
         new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
-    cluster.member(3).keepBack(Pull.class);
+    cluster.member(3).keepBack(Sweep.Advance.class);
     cluster.open();
     cluster.passUntil(it -> it.member(3).hasKeptBack());
     cluster.member(2).keepBack(Write.class);
     CompletableFuture<Status> write = cluster.write(0);
-    cluster.member(3).keepBack(message -> false);
     cluster.member(3).answerKeptBack();
     cluster.pass(500);
-    assertThat(cluster.member(3).heard(Digest.class)).hasSize(1);
+    assertThat(cluster.member(3).heard(PrepareJoin.class)).isEmpty();
 
     cluster.member(2).answerKeptBack();
     cluster.pass(500);
-    assertThat(cluster.member(3).heard(Digest.class)).hasSize(2);
+    assertThat(cluster.member(3).heard(PrepareJoin.class)).hasSize(1);
     assertThat(write).isCompletedWithValue(Status.OK);
-  }
-
-  /** What still comes of the volume as it is now would go over what is the snapshot's. */
-  @Test
-  void aTargetPullsNoMoreWhenASnapshotIsTaken() {
-    ScriptedCluster cluster =
-        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
-    cluster.member(3).keepBack(Pull.class);
-    cluster.open();
-    cluster.passUntil(it -> it.member(3).hasKeptBack());
-    CompletableFuture<Optional<Snapshot>> taken = cluster.takeSnapshot(1);
-    cluster.passUntil(it -> it.member(3).heard(Pull.class).size() == 2);
-    assertThat(cluster.member(3).heard(Pull.class).getLast().extents()).isEmpty();
-    cluster.pass(500);
-    assertThat(cluster.member(3).heard(Digest.class)).as("it may go on until it answers").isEmpty();
-    cluster.member(3).keepBack(message -> false);
-    cluster.member(3).answerKeptBack();
-    cluster.passUntil(it -> it.membership().inSyncCount() == 3);
-    assertThat(taken).isDone();
   }
 
   /** It gets the snapshot once it has what that holds. */
@@ -420,7 +397,7 @@ final class CoordinatorMachineTest {
     ScriptedCluster cluster =
         new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
     cluster.member(3).clean = false;
-    cluster.member(3).keepBack(BeginAttempt.class);
+    cluster.member(3).keepBack(Sweep.Begin.class);
     cluster.open();
     cluster.passUntil(it -> it.member(3).hasKeptBack());
     int heard = cluster.member(3).heard(KeepSnapshots.class).size();
@@ -448,42 +425,18 @@ final class CoordinatorMachineTest {
     assertThat(cluster.membership().inSyncCount()).isEqualTo(3);
   }
 
-  /** Each part may take reads of a disk that others keep busy: nobody is at fault. */
+  /** A part may wait for a disk that other volumes keep busy. */
   @Test
-  void whoComparesSlowlyStaysInSync() {
+  void aSlowPartDoesNotAbortTheResync() {
     ScriptedCluster cluster =
         new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
-    cluster.member(1).keepBack(Digest.class);
+    cluster.member(3).keepBack(Sweep.Advance.class);
     cluster.open();
-    cluster.passUntil(it -> it.member(1).hasKeptBack());
+    cluster.passUntil(it -> it.member(3).hasKeptBack());
     cluster.pass(4_000);
-    cluster.member(1).keepBack(message -> false);
-    cluster.member(1).answerKeptBack();
+    cluster.member(3).answerKeptBack();
     cluster.passUntil(it -> it.membership().inSyncCount() == 3);
-    assertThat(cluster.recorded()).allMatch(each -> each.inSync().containsAll(List.of(1L, 2L)));
-  }
-
-  /** It would be compared with what another one says of the next part. */
-  @Test
-  void anAnswerToAQuestionThatWasAskedAgainDoesNotCount() {
-    ScriptedCluster cluster =
-        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
-    cluster.member(1).keepBack(Digest.class);
-    cluster.member(3).keepBack(Digest.class);
-    cluster.open();
-    cluster.passUntil(it -> it.member(1).hasKeptBack() && it.member(3).hasKeptBack());
-    cluster.member(1).loseLink();
-    cluster.passUntil(it -> it.member(3).heard(Digest.class).size() == 2);
-    Digest first = cluster.member(3).heard(Digest.class).getFirst();
-    cluster
-        .member(3)
-        .answerKeptBack(
-            message ->
-                message == first
-                    ? new Digests(first.request(), new long[first.extents().length])
-                    : new Done(-1, Outcome.OK, 0, 0));
-    cluster.pass(100);
-    assertThat(cluster.member(2).heard(Digest.class)).hasSize(1);
+    assertThat(cluster.member(3).heard(Sweep.Begin.class)).hasSize(1);
   }
 
   /** What was sent again took more than was promised, and a trim is what makes room. */

@@ -9,11 +9,10 @@ import io.ashlar.model.Address;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.Snapshot;
 import io.ashlar.wire.Message;
-import io.ashlar.wire.Message.BeginAttempt;
 import io.ashlar.wire.Message.KeepSnapshots;
-import io.ashlar.wire.Message.ListExtents;
 import io.ashlar.wire.Message.Write;
 import io.ashlar.wire.Message.WriteRange;
+import io.ashlar.wire.internal.Sweep;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -65,17 +64,17 @@ final class CoordinatorOrderingTest {
   @Test
   void theDeltaIsListedOnlyAfterOlderWritesAreApplied() {
     ScriptedCluster cluster = new ScriptedCluster(IN_SYNC, IN_SYNC, EMPTY);
-    cluster.member(3).keepBack(BeginAttempt.class);
+    cluster.member(3).keepBack(Sweep.Begin.class);
     cluster.member(2).keepBack(Write.class);
     cluster.open();
     var _ = cluster.write(0);
     cluster.member(3).answerKeptBack();
     cluster.pass(500);
-    assertThat(cluster.member(1).heard(ListExtents.class)).isEmpty();
+    assertThat(cluster.member(3).heard(Sweep.Advance.class)).isEmpty();
 
     cluster.member(2).answerKeptBack();
     cluster.pass(500);
-    assertThat(cluster.member(1).heard(ListExtents.class)).isNotEmpty();
+    assertThat(cluster.member(3).heard(Sweep.Advance.class)).isNotEmpty();
   }
 
   @Test

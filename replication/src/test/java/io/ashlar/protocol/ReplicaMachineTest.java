@@ -28,10 +28,7 @@ import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
 import io.ashlar.wire.Message;
-import io.ashlar.wire.Message.BeginAttempt;
 import io.ashlar.wire.Message.Begun;
-import io.ashlar.wire.Message.Digest;
-import io.ashlar.wire.Message.Digests;
 import io.ashlar.wire.Message.Done;
 import io.ashlar.wire.Message.Fenced;
 import io.ashlar.wire.Message.Hello;
@@ -42,6 +39,7 @@ import io.ashlar.wire.Message.Seal;
 import io.ashlar.wire.Message.Sealed;
 import io.ashlar.wire.Message.Sync;
 import io.ashlar.wire.Message.WriteRange;
+import io.ashlar.wire.internal.Sweep;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -91,6 +89,7 @@ final class ReplicaMachineTest {
     doAnswer(queued(syncs, 0)).when(mocked).sync(any());
     doAnswer(call -> answered(call.getArgument(0))).when(mocked).vouch(any());
     doAnswer(call -> answered(call.getArgument(1))).when(mocked).keepSnapshots(any(), any());
+    doAnswer(call -> answered(call.getArgument(1))).when(mocked).remakeSnapshots(any(), any());
     doAnswer(
             call -> {
               call.<TailCallback>getArgument(1).done(Result.OK, List.of());
@@ -115,7 +114,14 @@ final class ReplicaMachineTest {
 
   private ReplicaMachine startOn(String host) {
     ReplicaMachine started =
-        new ReplicaMachine(1, store, mock(ReplicaEffects.class), Timing.DEFAULT, 1, host);
+        new ReplicaMachine(
+            1,
+            store,
+            mock(ReplicaEffects.class),
+            Timing.DEFAULT,
+            1,
+            host,
+            ResyncBudget.unlimited());
     started.start(0);
     return started;
   }
@@ -224,17 +230,17 @@ final class ReplicaMachineTest {
     verify(store, never()).applyRangeIfNewer(anyLong(), anyLong(), anyLong(), any());
   }
 
-  /** Under a steady load something is always on its way to the disk. */
+  /** A write in flight would hide a difference, but under a steady load there always is one. */
   @Test
-  void aDigestWaitsOnlyForWhatCameBefore() {
+  void aDescriptionWaitsForEarlierWritesOnly() {
     run();
     slow = true;
     receive(trim(1));
-    receive(new Digest(2, 1, new long[0]));
+    receive(new Sweep.Describe(2, 1, 0, 0, 0));
     receive(trim(3));
-    assertThat(sent).noneMatch(Digests.class::isInstance);
-    applies.poll().done(Result.OK);
-    assertThat(sent.getLast()).isInstanceOf(Digests.class);
+    verify(store, never()).layers(anyLong(), anyLong(), any());
+    applies.remove().done(Result.OK);
+    verify(store).layers(anyLong(), anyLong(), any());
   }
 
   /** Its machine may be gone without a word: a small disk had no room for a resync (seed 10176). */
@@ -350,19 +356,7 @@ final class ReplicaMachineTest {
   void howFarAnAttemptHasSpoiltACopyIsNotForgotten() {
     durable = durable.withProgress(10, 10).withIncomplete(Optional.of(new Incomplete(ATTEMPT, 5)));
     run();
-    receive(new BeginAttempt(4, 1, ATTEMPT + 1, 10, false, List.of()));
+    receive(new Sweep.Begin(4, 1, ATTEMPT + 1, 10, 0, 1 << 20, List.of()));
     assertThat(((Begun) sent.getLast()).base()).isEqualTo(5);
-  }
-
-  /** Else a write on its way into the log would be a difference, or hide one. */
-  @Test
-  void aDigestIsOfAllThatCameBefore() {
-    run();
-    slow = true;
-    receive(trim(1));
-    receive(new Digest(4, 1, new long[] {0}));
-    verify(store, never()).peek(anyLong(), anyInt(), any());
-    applies.remove().done(Result.OK);
-    verify(store).peek(anyLong(), anyInt(), any());
   }
 }

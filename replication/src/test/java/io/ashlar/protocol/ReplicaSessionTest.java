@@ -10,6 +10,7 @@ import static org.mockito.Mockito.when;
 import io.ashlar.env.Link;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.NodeId;
+import io.ashlar.protocol.internal.Allowance;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Done;
@@ -32,7 +33,8 @@ final class ReplicaSessionTest {
     @SuppressWarnings("unchecked") // of messages, as all that is sent here
     Link<Message> link = mock(Link.class);
     doAnswer(call -> sent.add(call.getArgument(0))).when(link).send(any());
-    return new ReplicaSession(link, store, new CoordinatorRef(new NodeId("n1"), 1, 2));
+    return new ReplicaSession(
+        link, store, new CoordinatorRef(new NodeId("n1"), 1, 2), new Allowance());
   }
 
   private boolean reserve(int blocks) {

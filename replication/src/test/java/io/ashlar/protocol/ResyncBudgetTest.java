@@ -26,7 +26,6 @@ final class ResyncBudgetTest {
     final int inSync;
     final long extents;
     boolean blocked;
-    boolean firstRelease;
     boolean hangs;
     boolean fails;
     boolean stale;
@@ -47,7 +46,7 @@ final class ResyncBudgetTest {
 
     void request() {
       ResyncHint hint = ResyncHint.of(blocked, extents - moved);
-      ticket.request(new ResyncBudget.Demand(hint, inSync, PART, !firstRelease), this);
+      ticket.request(new ResyncBudget.Demand(hint, inSync, PART), this);
     }
 
     @Override
@@ -204,20 +203,5 @@ final class ResyncBudgetTest {
     pass(1);
     assertThat(stale.deferrals).isPositive();
     assertThat(transferringMax).isZero();
-  }
-
-  @Test
-  void aFirstReleaseCoordinatorIsDeferredOnlyWhileItHasNoProgressToLose() {
-    limits(1, 0);
-    Resync preempted = new Resync(2, 5000);
-    Resync queued = new Resync(2, 5000);
-    preempted.firstRelease = true;
-    queued.firstRelease = true;
-    new Resync(1, REBUILD);
-    pass(300);
-    assertThat(preempted.deferrals).isZero();
-    assertThat(preempted.moved).isBetween(25L * PART, 31L * PART);
-    assertThat(queued.deferrals).isPositive();
-    assertThat(queued.moved).isZero();
   }
 }

@@ -4,7 +4,6 @@ import static io.ashlar.model.ReplicaState.IN_SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.BlockRequest;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.ReplicaState;
@@ -28,9 +27,10 @@ final class RevertedReplicaTest {
   private final ScriptedMember second = cluster.member(2);
 
   RevertedReplicaTest() {
-    cluster.featureLevel = FeatureLevel.SUPPORTED;
     first.highest = OLD;
     second.highest = NEW;
+    first.refusesResync = true;
+    second.refusesResync = true;
   }
 
   private Member member(int replica) {
@@ -163,7 +163,6 @@ final class RevertedReplicaTest {
   @Test
   void aFenceThatReachedOnlyTheImagesHoldsWhenAnOriginalReturns() {
     ScriptedCluster single = new ScriptedCluster(IN_SYNC);
-    single.featureLevel = FeatureLevel.SUPPORTED;
     single.member(1).highest = OLD;
     single.change(it -> it.withSettled(NEW));
     single.open();

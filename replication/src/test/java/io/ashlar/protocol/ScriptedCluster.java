@@ -13,13 +13,13 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.Compression;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.FailureMode;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.TestVolumeViews;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.PeerAdvice;
@@ -50,7 +50,6 @@ final class ScriptedCluster implements CoordinatorEffects {
   private final Timing timing = Timing.DEFAULT;
   private final SimPool pool = new SimPool();
   private CoordinatorMachine machine;
-  int featureLevel = FeatureLevel.FIRST;
 
   private final List<ScriptedMember> members = new ArrayList<>();
   private final List<Membership> recorded = new ArrayList<>();
@@ -83,7 +82,7 @@ final class ScriptedCluster implements CoordinatorEffects {
     }
     Optional<Attachment> here = Optional.of(new Attachment(node(1), "boot"));
     record =
-        new VolumeView(
+        TestVolumeViews.of(
             new VolumeId("v"),
             1,
             (long) blocks * Blocks.BLOCK_BYTES,
@@ -222,7 +221,7 @@ final class ScriptedCluster implements CoordinatorEffects {
   private void adopt(Membership next) {
     recorded.add(next);
     record =
-        new VolumeView(
+        TestVolumeViews.of(
             record.volume(),
             record.revision() + 1,
             record.sizeBytes(),
@@ -395,11 +394,6 @@ final class ScriptedCluster implements CoordinatorEffects {
   @Override
   public void closed(String reason) {
     assertThat(mayEnd).as("the coordinator has ended: " + reason).isTrue();
-  }
-
-  @Override
-  public int featureLevel() {
-    return featureLevel;
   }
 
   @Override

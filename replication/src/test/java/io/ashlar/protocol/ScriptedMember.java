@@ -8,18 +8,14 @@ import io.ashlar.env.Connector;
 import io.ashlar.env.Link;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.protocol.internal.StopNotice;
 import io.ashlar.protocol.internal.SyncCoverage;
 import io.ashlar.wire.Message;
-import io.ashlar.wire.Message.BeginAttempt;
 import io.ashlar.wire.Message.Begun;
 import io.ashlar.wire.Message.Data;
-import io.ashlar.wire.Message.Digest;
-import io.ashlar.wire.Message.Digests;
 import io.ashlar.wire.Message.Done;
-import io.ashlar.wire.Message.Extents;
 import io.ashlar.wire.Message.Hello;
-import io.ashlar.wire.Message.ListExtents;
 import io.ashlar.wire.Message.MarkClean;
 import io.ashlar.wire.Message.Outcome;
 import io.ashlar.wire.Message.Read;
@@ -48,6 +44,7 @@ final class ScriptedMember {
   long watermark;
   long durable;
   long flushed;
+  boolean refusesResync;
   long grantedBlocks = 1_000;
   long syncCoverage = SyncCoverage.EARLIER_WRITES;
 
@@ -202,10 +199,11 @@ final class ScriptedMember {
         yield new Done(request, Outcome.OK, grantedBlocks, flushed);
       }
       case Read read -> new Data(request, read(read));
-      case BeginAttempt begin -> new Begun(request, Version.NONE, 0, new long[0]);
-      case Sweep.Begin begin -> new Done(request, Outcome.REFUSED, 0, 0);
-      case ListExtents list -> new Extents(request, new long[] {0}, -1);
-      case Digest digest -> new Digests(request, new long[digest.extents().length]);
+      case Sweep.Begin _ ->
+          refusesResync
+              ? new Done(request, Outcome.REFUSED, 0, 0)
+              : new Begun(request, Version.NONE, new long[0]);
+      case Sweep.Advance _ -> new Sweep.Advanced(request, ChangedExtents.END, 0, 0, 0);
       default -> done(request);
     };
   }

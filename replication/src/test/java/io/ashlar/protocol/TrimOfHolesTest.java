@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.internal.ChangedExtents;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.wire.Message.Write;
 import io.ashlar.wire.Message.WriteRange;
 import io.ashlar.wire.internal.Sweep;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A pass of fstrim reaches the replicas only where they may have data. */
@@ -21,11 +19,6 @@ final class TrimOfHolesTest {
   private final ScriptedCluster cluster =
       new ScriptedCluster(GROUPS * GROUP_BLOCKS, ReplicaState.IN_SYNC);
   private final ScriptedMember member = cluster.member(1);
-
-  @BeforeEach
-  void enableSweeps() {
-    cluster.featureLevel = Feature.SWEEPS.level();
-  }
 
   private void trim(int fromGroup, int endGroup) {
     for (int group = fromGroup; group < endGroup; group++) {

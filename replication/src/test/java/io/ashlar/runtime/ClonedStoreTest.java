@@ -20,6 +20,7 @@ import io.ashlar.model.Address;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.TestCloneSources;
 import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
@@ -40,7 +41,7 @@ final class ClonedStoreTest {
   private static final long OWN = Version.of(5, 1);
 
   private final CloneSource source =
-      new CloneSource(new VolumeId("source"), new Snapshot(1, SNAPSHOT));
+      TestCloneSources.of(new VolumeId("source"), new Snapshot(1, SNAPSHOT));
   private final ReplicaStore own = having(new long[] {2, 4}, OWN);
   private SourceState state = SourceState.HERE;
   private long[] itsSources = {1, 2, 3};

@@ -199,7 +199,6 @@ final class CrossLoopTest {
                 Stream.of(type.getDeclaredFields())
                     .anyMatch(
                         it -> it.getType() == BlockRun.class || it.getType() == Payload.class))
-        .containsExactlyInAnyOrder(
-            Message.Write.class, Message.Data.class, Message.ExtentData.class);
+        .containsExactlyInAnyOrder(Message.Write.class, Message.Data.class);
   }
 }

@@ -19,6 +19,7 @@ import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.TestVolumeViews;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.MultiAttachRules;
@@ -117,7 +118,7 @@ final class ForwardingCluster implements RecordStore {
   }
 
   private VolumeView view() {
-    return new VolumeView(
+    return TestVolumeViews.of(
         VOLUME, revision, SIZE_BYTES, 0, FailureMode.SOFT, Compression.NONE, membership);
   }
 

@@ -17,6 +17,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.TestVolumeViews;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
@@ -181,7 +182,8 @@ final class MultiVolumeCluster implements RecordStore {
 
     private VolumeView view() {
       int replicas = membership.members().size() - 1;
-      return new VolumeView(id, revision, SIZE_BYTES, replicas, mode, Compression.NONE, membership);
+      return TestVolumeViews.of(
+          id, revision, SIZE_BYTES, replicas, mode, Compression.NONE, membership);
     }
 
     /** Adds an empty replica, as the controller does. */

@@ -19,6 +19,8 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.TestCloneSources;
+import io.ashlar.model.TestVolumeViews;
 import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
@@ -110,7 +112,7 @@ final class VolumeCoordinatorTest {
   }
 
   private ReplicaStore clone(Snapshot snapshot) {
-    return create(meta(COPY, 2, 4).clonedFrom(new CloneSource(SOURCE, snapshot)));
+    return create(meta(COPY, 2, 4).clonedFrom(TestCloneSources.of(SOURCE, snapshot)));
   }
 
   private void pass(int seconds) {
@@ -221,7 +223,7 @@ final class VolumeCoordinatorTest {
     source.keepSnapshots(List.of(snapshot), VolumeCoordinatorTest::ok);
     pass(1);
 
-    CloneSource from = new CloneSource(SOURCE, snapshot);
+    CloneSource from = TestCloneSources.of(SOURCE, snapshot);
     host.create(
         meta(COPY, 2, 4).withSizeBytes(FAR * BLOCK_BYTES * 2).clonedFrom(from),
         60 * SECOND,
@@ -301,7 +303,7 @@ final class VolumeCoordinatorTest {
     pass(1);
     VolumeId forgotten = new VolumeId("vol-forgotten");
     host.create(
-        meta(forgotten, 3, 4).clonedFrom(new CloneSource(COPY, snapshot)),
+        meta(forgotten, 3, 4).clonedFrom(TestCloneSources.of(COPY, snapshot)),
         3600 * SECOND,
         problem -> assertThat(problem).isEmpty());
     pass(1);
@@ -368,19 +370,22 @@ final class VolumeCoordinatorTest {
       Membership membership =
           new Membership(
               77, 4, Optional.empty(), Optional.empty(), 0, settled, List.of(member), List.of(), 0);
-      view = new VolumeView(COPY, 1, SIZE_BYTES, 0, FailureMode.SOFT, Compression.NONE, membership);
+      view =
+          TestVolumeViews.of(
+              COPY, 1, SIZE_BYTES, 0, FailureMode.SOFT, Compression.NONE, membership);
     }
 
     void wantReplicas(int replicas) {
       view =
-          new VolumeView(
+          TestVolumeViews.of(
               COPY, 1, SIZE_BYTES, replicas, FailureMode.SOFT, Compression.NONE, view.membership());
     }
 
     void attachTo(NodeId node) {
       Membership attached =
           view.membership().withAttachment(Optional.of(new Attachment(node, "boot")), 1);
-      view = new VolumeView(COPY, 1, SIZE_BYTES, 0, FailureMode.SOFT, Compression.NONE, attached);
+      view =
+          TestVolumeViews.of(COPY, 1, SIZE_BYTES, 0, FailureMode.SOFT, Compression.NONE, attached);
     }
 
     @Override
@@ -397,7 +402,7 @@ final class VolumeCoordinatorTest {
       }
       assertThat(expected).isEqualTo(view.revision());
       view =
-          new VolumeView(
+          TestVolumeViews.of(
               COPY,
               expected + 1,
               SIZE_BYTES,

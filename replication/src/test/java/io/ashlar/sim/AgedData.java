@@ -2,7 +2,6 @@ package io.ashlar.sim;
 
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.Snapshot;
 import io.ashlar.sim.Liveness.Interruption;
@@ -32,8 +31,7 @@ final class AgedData {
     switch (rng.nextInt(9)) {
       case 0 -> rebuild(1 + rng.nextInt(2));
       case 1 -> interleavedRebuild(8);
-      case 2 -> catchUp();
-      case 3 -> rebuildBeside040();
+      case 2, 3 -> catchUp();
       case 4 -> idleTime();
       case 5 -> flatten();
       case 6 -> rollBack(1 + rng.nextInt(3));
@@ -101,7 +99,7 @@ final class AgedData {
   /** A rebuild takes one request for each 128 KiB. */
   void rebuild(int sources) {
     int pages = 2_048;
-    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = liveness.cluster(0);
     LiveVolume volume = cluster.volume(sources);
     age(List.of(volume), pages, pages);
     expectLargeReads(cluster, rebuild(cluster, volume), pages);
@@ -111,7 +109,7 @@ final class AgedData {
   /** So does a catch-up, however its changes are scattered over the volume. */
   void catchUp() {
     int changes = 512;
-    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = liveness.cluster(0);
     LiveVolume volume = cluster.volume(2);
     LiveNode away = cluster.node(1);
     age(List.of(volume), 2_048, 2_048);
@@ -127,7 +125,7 @@ final class AgedData {
    */
   void interleavedRebuild(int count) {
     int pages = 512;
-    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = liveness.cluster(0);
     List<LiveVolume> volumes = Stream.generate(() -> cluster.volume(1)).limit(count).toList();
     age(volumes, pages, pages);
     LiveVolume volume = volumes.getFirst();
@@ -148,7 +146,7 @@ final class AgedData {
   /** So does flattening, beside the clone's own writes, trims and snapshots. */
   void flatten() {
     int pages = 1_024;
-    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = liveness.cluster(0);
     LiveNode node = cluster.node(0);
     LiveVolume source = cluster.volume(1);
     age(List.of(source), pages, pages);
@@ -171,7 +169,7 @@ final class AgedData {
   /** So does each pass of a rollback over the snapshot's blocks. */
   void rollBack(int replicas) {
     int pages = 1_024;
-    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = liveness.cluster(0);
     LiveVolume volume = cluster.volume(replicas);
     Snapshot snapshot = overwrite(volume, pages, pages);
     long before = readsBeside(cluster, null).reads;
@@ -186,7 +184,7 @@ final class AgedData {
    */
   void interruptedRollback() {
     int pages = 256;
-    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = liveness.cluster(0);
     LiveNode first = cluster.node(0);
     if (rng.oneIn(2)) {
       first.kill();
@@ -220,7 +218,7 @@ final class AgedData {
 
   /** Returns the blocks that it has read from the snapshot. */
   private long rollBackKilledEvery(long blocks, int pages, boolean scattered) {
-    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = liveness.cluster(0);
     LiveNode node = cluster.node(0);
     LiveVolume volume = cluster.volume(1);
     Snapshot snapshot =
@@ -271,16 +269,6 @@ final class AgedData {
     volume.verify();
   }
 
-  /** At feature level 4 no page is read twice, and no message is new. */
-  void rebuildBeside040() {
-    int pages = 512;
-    LiveCluster cluster = liveness.cluster(4, 0);
-    LiveVolume volume = cluster.volume(1);
-    age(List.of(volume), pages, pages);
-    long reads = rebuild(cluster, volume).reads;
-    cluster.atMost("disk reads", reads, 1.1 * pages + rereadPages(cluster));
-  }
-
   /** Reads in address order count as a scan, so the source's defragmenter repeats them. */
   private static long rereadPages(LiveCluster cluster) {
     return cluster.node(0).store.counters().defragmentedBlocks() / PAGE_BLOCKS;
@@ -293,7 +281,7 @@ final class AgedData {
   void interruptedRebuild(Interruption interruption) {
     int pages = 1_024;
     int sources = 1 + rng.nextInt(2);
-    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 1);
+    LiveCluster cluster = liveness.cluster(1);
     LiveNode target = cluster.node(2);
     if (rng.oneIn(2)) {
       target.kill();
@@ -327,7 +315,7 @@ final class AgedData {
    */
   void idleTime() {
     int pages = 1_024;
-    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = liveness.cluster(0);
     LiveNode node = cluster.node(0);
     List<LiveVolume> volumes = Stream.generate(() -> cluster.volume(1)).limit(2).toList();
     volumes.forEach(volume -> volume.trim(0, LiveVolume.BLOCKS));
@@ -351,7 +339,7 @@ final class AgedData {
   /** Once a hard disk is measured, a scan reads across batch headers. */
   void scanOfSmallBatches() {
     int mebibytes = 4;
-    LiveCluster cluster = liveness.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = liveness.cluster(0);
     LiveVolume volume = cluster.volume(1);
     for (int first = 0; first < mebibytes * 256; first += 32) {
       volume.write(first, 32);

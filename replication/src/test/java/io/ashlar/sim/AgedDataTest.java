@@ -3,7 +3,6 @@ package io.ashlar.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.ashlar.model.FeatureLevel;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,11 +59,6 @@ final class AgedDataTest {
   }
 
   @Test
-  void aReleasedPeerGetsNoNewMessage() {
-    assertThatCode(aged::rebuildBeside040).doesNotThrowAnyException();
-  }
-
-  @Test
   void aRebuildSurvivesEveryInterruption() {
     assertThat(Liveness.Interruption.values())
         .allSatisfy(
@@ -73,7 +67,7 @@ final class AgedDataTest {
 
   @Test
   void withoutHeapForAPlanARebuildGoesInAddressOrder() {
-    LiveCluster cluster = cloud.cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = cloud.cluster(0);
     LiveVolume volume = cluster.volume(1);
     aged.age(List.of(volume), 256, 256);
     cluster.node(2).planBytesMax = 0;

@@ -4,11 +4,9 @@ import static io.ashlar.sim.SimCluster.SECOND;
 
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.sim.GrayFaults.Kind;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * What users expect of three replicas (I37): after any sequence of faults of one node and its
@@ -55,10 +53,7 @@ final class Availability {
   }
 
   private Kind draw() {
-    boolean reports = Feature.LINK_REPORTS.enabledAt(cluster.hardware().featureLevel(bad.id()));
-    List<Kind> kinds =
-        Stream.of(Kind.values()).filter(it -> reports || !it.needsLinkReports()).toList();
-    return kinds.get(rng.nextInt(kinds.size()));
+    return Kind.values()[rng.nextInt(Kind.values().length)];
   }
 
   void suffer(Kind kind, long nanos) {

@@ -16,7 +16,7 @@ final class AvailabilityTest {
   private final SimCluster cluster =
       LongStream.iterate(Workload.AVAILABILITY.seed(0), seed -> seed + 1)
           .mapToObj(seed -> new SimCluster(seed, false))
-          .filter(it -> it.nodes().size() == 3 && !it.hardware().startsReleased())
+          .filter(it -> it.nodes().size() == 3)
           .findFirst()
           .orElseThrow();
 

@@ -5,7 +5,6 @@ import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.internal.ComparisonProgress;
 import io.ashlar.model.internal.DivergenceRules;
 import io.ashlar.store.ReplicaStore;
@@ -46,7 +45,7 @@ final class Divergence {
 
   Divergence(SimRng rng, DiskProfile disk, LinkProfile link, int replicas) {
     this.rng = rng;
-    cluster = new LiveCluster(rng, disk, link, FeatureLevel.SUPPORTED, 0);
+    cluster = new LiveCluster(rng, disk, link, 0);
     cluster.skewNanosMax = rng.oneIn(2) ? 0 : LiveCluster.SECOND / 50;
     nodes = cluster.nodes.subList(0, replicas);
     volume = cluster.volume(replicas);

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Runs;
 import io.ashlar.model.Address;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.ComparisonProgress;
 import io.ashlar.model.internal.ComparisonProgress.Side;
@@ -21,12 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DivergenceTest {
   private static final ComparisonProgress START = ComparisonProgress.start(1, List.of(1L, 2L));
 
-  private LiveCluster cluster = cluster(FeatureLevel.SUPPORTED);
+  private final LiveCluster cluster =
+      new LiveCluster(new SimRng(1), DiskProfile.CLOUD, LinkProfile.GIGABIT, 0);
   private LiveVolume volume = cluster.volume(2);
-
-  private static LiveCluster cluster(int featureLevel) {
-    return new LiveCluster(new SimRng(1), DiskProfile.CLOUD, LinkProfile.GIGABIT, featureLevel, 0);
-  }
 
   private void write(long block, int count) {
     volume.write(block, count);
@@ -187,15 +183,5 @@ final class DivergenceTest {
 
     assertThat(cluster.extentsDescribed).isZero();
     assertThat(cluster.comparisonBytes).isBetween(1L, 20L << 10);
-  }
-
-  @Test
-  void nothingIsSentBelowFeatureLevel6() {
-    cluster = cluster(5);
-    volume = cluster.volume(2);
-    write(0, 1);
-
-    assertThat(cluster.within(3, () -> volume.compare(START).isFinished())).isFalse();
-    assertThat(cluster.comparisonBytes).isZero();
   }
 }

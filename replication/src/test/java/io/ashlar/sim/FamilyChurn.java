@@ -1,7 +1,6 @@
 package io.ashlar.sim;
 
 import io.ashlar.model.Blocks;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,7 @@ final class FamilyChurn {
 
   FamilyChurn(SimRng rng, DiskProfile disk, LinkProfile link) {
     this.rng = rng;
-    cluster = new LiveCluster(rng, disk, link, FeatureLevel.SUPPORTED, rng.oneIn(2) ? 0 : 2);
+    cluster = new LiveCluster(rng, disk, link, rng.oneIn(2) ? 0 : 2);
     cluster.skewNanosMax = rng.oneIn(2) ? 0 : LiveCluster.SECOND / 10;
     home = cluster.node(0);
     target = cluster.node(1);

@@ -3,7 +3,6 @@ package io.ashlar.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.Blocks;
-import io.ashlar.model.FeatureLevel;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,12 +15,7 @@ final class FullPoolTest {
 
   private static LiveCluster cluster(long diskMebibytes) {
     return new LiveCluster(
-        new SimRng(1),
-        DiskProfile.CONSUMER_SSD,
-        LinkProfile.GIGABIT,
-        FeatureLevel.SUPPORTED,
-        0,
-        diskMebibytes << 20);
+        new SimRng(1), DiskProfile.CONSUMER_SSD, LinkProfile.GIGABIT, 0, diskMebibytes << 20);
   }
 
   /** Returns the end of what was written. */

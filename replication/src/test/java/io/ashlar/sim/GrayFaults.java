@@ -23,11 +23,6 @@ final class GrayFaults {
     PAUSE,
     CRASH,
     POWER_LOSS;
-
-    /** Whether only the link reports of feature level 5 reveal it. */
-    boolean needsLinkReports() {
-      return compareTo(LINK_FLAPS) >= 0 && compareTo(LARGE_FRAMES_DROPPED) <= 0;
-    }
   }
 
   private final SimCluster cluster;

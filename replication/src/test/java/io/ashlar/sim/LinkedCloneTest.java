@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.ashlar.model.Address;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.Snapshot;
 import io.ashlar.store.StoreProbe;
@@ -29,7 +28,7 @@ final class LinkedCloneTest {
   private LiveVolume clone;
 
   private static LiveCluster cluster(long seed, DiskProfile disk) {
-    return new LiveCluster(new SimRng(seed), disk, LinkProfile.GIGABIT, FeatureLevel.SUPPORTED, 0);
+    return new LiveCluster(new SimRng(seed), disk, LinkProfile.GIGABIT, 0);
   }
 
   @BeforeEach

@@ -19,7 +19,6 @@ final class LiveCluster {
   final SimRng rng;
   final DiskProfile disk;
   final LinkProfile link;
-  final int featureLevel;
   final long diskBytes;
   final Timing timing;
   final List<LiveNode> nodes = new ArrayList<>();
@@ -40,27 +39,16 @@ final class LiveCluster {
   /**
    * @param resyncExtentsPerSecond 0 for no limit
    */
-  LiveCluster(
-      SimRng rng,
-      DiskProfile disk,
-      LinkProfile link,
-      int featureLevel,
-      long resyncExtentsPerSecond) {
-    this(rng, disk, link, featureLevel, resyncExtentsPerSecond, 256L << 20);
+  LiveCluster(SimRng rng, DiskProfile disk, LinkProfile link, long resyncExtentsPerSecond) {
+    this(rng, disk, link, resyncExtentsPerSecond, 256L << 20);
   }
 
   LiveCluster(
-      SimRng rng,
-      DiskProfile disk,
-      LinkProfile link,
-      int featureLevel,
-      long resyncExtentsPerSecond,
-      long diskBytes) {
+      SimRng rng, DiskProfile disk, LinkProfile link, long resyncExtentsPerSecond, long diskBytes) {
     this.diskBytes = diskBytes;
     this.rng = rng;
     this.disk = disk;
     this.link = link;
-    this.featureLevel = featureLevel;
     this.timing = Timing.DEFAULT.withResyncExtentsPerSecond(resyncExtentsPerSecond);
     pass(1);
     for (int i = 0; i < 3; i++) {
@@ -113,8 +101,7 @@ final class LiveCluster {
     if (!holds) {
       List<String> last = log.subList(Math.max(0, log.size() - 12), log.size());
       throw new SimFailure(
-          "%s on %s, %s, level %s%n%s"
-              .formatted(otherwise, disk, link, featureLevel, String.join("\n", last)));
+          "%s on %s, %s%n%s".formatted(otherwise, disk, link, String.join("\n", last)));
     }
   }
 

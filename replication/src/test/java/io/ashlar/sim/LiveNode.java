@@ -7,7 +7,6 @@ import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.store.DiskIdentity;
@@ -101,7 +100,7 @@ final class LiveNode {
               new StoreOptions(0, ScrubPlan.NEVER).within(new Budget(), cacheBytes));
       DiskPool engine =
           DiskPool.open(List.of(store), cluster.pool, timers, roster, PoolOptions.DEFAULT);
-      host = new ReplicaHost(ports(null), engine, () -> cluster.featureLevel);
+      host = new ReplicaHost(ports(null), engine);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -170,21 +169,6 @@ final class LiveNode {
     }
 
     @Override
-    public boolean reportsSharing() {
-      return Feature.SHARING_NOTICES.enabledAt(cluster.featureLevel);
-    }
-
-    @Override
-    public boolean savesDeadBlockHints() {
-      return Feature.DEAD_BLOCK_HINTS.enabledAt(cluster.featureLevel);
-    }
-
-    @Override
-    public boolean mayDowngrade() {
-      return true;
-    }
-
-    @Override
     public boolean takePlanBytes(long bytes) {
       boolean fits = planBytes + bytes <= planBytesMax;
       planBytes += fits ? bytes : 0;
@@ -218,7 +202,6 @@ final class LiveNode {
       if (message instanceof Message.Hello hello) {
         peer.volume = hello.volume();
       }
-      SimHardware.requireKnown(message, cluster.featureLevel);
       long bytes = SimMessages.frameBytes(message);
       pulls |= message instanceof Message.PullHello;
       cluster.resyncBytes += pulls || peer.pulls ? bytes : 0;

@@ -20,6 +20,8 @@ import io.ashlar.model.MembershipRules;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.TestCloneSources;
+import io.ashlar.model.TestVolumeViews;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
@@ -168,7 +170,7 @@ final class LiveVolume implements RecordStore {
   }
 
   private VolumeView view() {
-    return new VolumeView(
+    return TestVolumeViews.of(
             id,
             revision,
             BLOCKS * BLOCK_BYTES,
@@ -323,7 +325,7 @@ final class LiveVolume implements RecordStore {
 
   void cloneOn(LiveNode node, Snapshot snapshot) {
     node.host.create(
-        blank(new VolumeId("clone"), node).clonedFrom(new CloneSource(id, snapshot)), _ -> {});
+        blank(new VolumeId("clone"), node).clonedFrom(TestCloneSources.of(id, snapshot)), _ -> {});
   }
 
   // ---- the client

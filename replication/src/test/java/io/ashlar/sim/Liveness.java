@@ -3,7 +3,6 @@ package io.ashlar.sim;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
 import io.ashlar.model.Blocks;
-import io.ashlar.model.FeatureLevel;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -33,21 +32,20 @@ final class Liveness {
   static SimSummary run(long seed) {
     SimRng rng = new SimRng(seed);
     Liveness run = new Liveness(rng, DiskProfile.draw(rng), LinkProfile.draw(rng));
-    int level = rng.oneIn(4) ? 3 : FeatureLevel.SUPPORTED;
+    boolean alone = rng.oneIn(4);
     try {
       int special = Workload.of(seed) == Workload.DIVERGENCE ? -2 : -1;
       switch (Workload.of(seed) != Workload.LIVENESS ? special : rng.nextInt(20)) {
         case -2 -> new Divergence(rng, run.disk, run.link, 2 + rng.nextInt(2)).run(rng.oneIn(2));
         case -1 -> new FamilyChurn(rng, run.disk, run.link).run();
-        case 0 -> run.scatteredReads(level == 3 ? 1 : 1 + rng.nextInt(4), level);
-        case 1 -> run.bulkWrites(level == 3 ? 1 : 2 + rng.nextInt(5), level);
-        case 2 -> run.stall(rng.oneIn(2), level);
+        case 0 -> run.scatteredReads(alone ? 1 : 1 + rng.nextInt(4));
+        case 1 -> run.bulkWrites(alone ? 1 : 2 + rng.nextInt(5));
+        case 2 -> run.stall(rng.oneIn(2));
         case 3 -> run.catchUp();
         case 4 -> run.rebuildWithSnapshots(1 + rng.nextInt(20));
         case 5 -> run.trimmedVolume();
-        case 6, 7, 8 -> new SweepChurn(run.cluster(FeatureLevel.SUPPORTED, 0)).run();
-        case 12, 13, 14 ->
-            new SweepChurn(run.cluster(FeatureLevel.SUPPORTED, 0)).linked(1 + rng.nextInt(3)).run();
+        case 6, 7, 8 -> new SweepChurn(run.cluster(0)).run();
+        case 12, 13, 14 -> new SweepChurn(run.cluster(0)).linked(1 + rng.nextInt(3)).run();
         case 15, 16, 17 -> new AgedData(run).runOne();
         case 18, 19 -> new Neighbours(run).runOne();
         default ->
@@ -64,8 +62,8 @@ final class Liveness {
     return summary;
   }
 
-  LiveCluster cluster(int featureLevel, long resyncExtentsPerSecond) {
-    return new LiveCluster(rng, disk, link, featureLevel, resyncExtentsPerSecond);
+  LiveCluster cluster(long resyncExtentsPerSecond) {
+    return new LiveCluster(rng, disk, link, resyncExtentsPerSecond);
   }
 
   static void fill(LiveVolume volume, int extents, int blocksEach) {
@@ -76,9 +74,9 @@ final class Liveness {
   }
 
   /** Large reads of randomly written data finish, and no block is read twice. */
-  void scatteredReads(int count, int featureLevel) {
+  void scatteredReads(int count) {
     int blocks = 1_024;
-    LiveCluster cluster = cluster(featureLevel, 0);
+    LiveCluster cluster = cluster(0);
     List<LiveVolume> volumes = Stream.generate(() -> cluster.volume(2)).limit(count).toList();
     for (LiveVolume volume : volumes) {
       for (long i = 0; i < blocks; i++) {
@@ -98,8 +96,8 @@ final class Liveness {
    * Each volume submits the equivalent of 64 MiB at once. The writers slow down, and no replica
    * leaves.
    */
-  void bulkWrites(int count, int featureLevel) {
-    LiveCluster cluster = cluster(featureLevel, 0);
+  void bulkWrites(int count) {
+    LiveCluster cluster = cluster(0);
     List<LiveVolume> volumes = Stream.generate(() -> cluster.volume(2)).limit(count).toList();
     volumes.forEach(volume -> fill(volume, 1, 1));
     cluster.nodes.forEach(node -> node.disk.scaleSizes(16));
@@ -116,8 +114,8 @@ final class Liveness {
   }
 
   /** A hung disk or a dead node stalls a write for at most three seconds. */
-  void stall(boolean diskHangs, int featureLevel) {
-    LiveCluster cluster = cluster(featureLevel, 0);
+  void stall(boolean diskHangs) {
+    LiveCluster cluster = cluster(0);
     LiveVolume volume = cluster.volume(2);
     fill(volume, 8, EXTENT_BLOCKS);
     if (diskHangs) {
@@ -133,7 +131,7 @@ final class Liveness {
   /** A replica that missed one block in each extent receives at most twice the changes. */
   void catchUp() {
     int extents = 48;
-    LiveCluster cluster = cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = cluster(0);
     LiveVolume volume = cluster.volume(2);
     LiveNode away = cluster.node(1);
     fill(volume, extents, EXTENT_BLOCKS);
@@ -151,7 +149,7 @@ final class Liveness {
    */
   void rebuildWithSnapshots(int snapshots) {
     int extents = 32;
-    LiveCluster cluster = cluster(FeatureLevel.SUPPORTED, 0);
+    LiveCluster cluster = cluster(0);
     LiveVolume volume = cluster.volume(1);
     fill(volume, extents, 16);
     for (int i = 0; i < snapshots; i++) {
@@ -179,7 +177,7 @@ final class Liveness {
 
   /** A trimmed terabyte costs a rebuild seconds and a few kilobytes. */
   void trimmedVolume() {
-    LiveCluster cluster = cluster(FeatureLevel.SUPPORTED, 32);
+    LiveCluster cluster = cluster(32);
     LiveVolume volume = trimmed(cluster);
     volume.addReplica(cluster.node(1));
     cluster.await("the rebuild", 15, () -> volume.isInSync(cluster.node(1)));
@@ -205,7 +203,7 @@ final class Liveness {
    */
   void rebuild(Interruption interruption, int sources, boolean schedule) {
     int extents = 512;
-    LiveCluster cluster = cluster(FeatureLevel.SUPPORTED, 1);
+    LiveCluster cluster = cluster(1);
     LiveVolume volume = cluster.volume(sources);
     LiveNode target = cluster.node(2);
     fill(volume, extents, 4);

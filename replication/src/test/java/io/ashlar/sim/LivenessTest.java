@@ -3,7 +3,6 @@ package io.ashlar.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.Snapshot;
 import io.ashlar.protocol.CoordinatorMachine;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
  * Each {@link Liveness} workload on its hardest hardware, and the rules that resumption relies on.
  */
 final class LivenessTest {
-  private static final int LEVEL = FeatureLevel.SUPPORTED;
 
   private final Liveness hardDisks =
       new Liveness(new SimRng(1), DiskProfile.HDD, LinkProfile.GIGABIT);
@@ -27,23 +25,18 @@ final class LivenessTest {
 
   @Test
   void scatteredReadsFinishAtTheDisksPace() {
-    assertThatCode(() -> hardDisks.scatteredReads(4, LEVEL)).doesNotThrowAnyException();
-  }
-
-  @Test
-  void aQueueThatAdvancesNeedsNoProbes() {
-    assertThatCode(() -> hardDisks.scatteredReads(1, 3)).doesNotThrowAnyException();
+    assertThatCode(() -> hardDisks.scatteredReads(4)).doesNotThrowAnyException();
   }
 
   @Test
   void bulkWritersSlowDownAndKeepTheirReplicas() {
-    assertThatCode(() -> farApart.bulkWrites(6, LEVEL)).doesNotThrowAnyException();
+    assertThatCode(() -> farApart.bulkWrites(6)).doesNotThrowAnyException();
   }
 
   @Test
   void aHungDiskOrADeadNodeCostsThreeSeconds() {
-    assertThatCode(() -> hardDisks.stall(true, LEVEL)).doesNotThrowAnyException();
-    assertThatCode(() -> hardDisks.stall(false, LEVEL)).doesNotThrowAnyException();
+    assertThatCode(() -> hardDisks.stall(true)).doesNotThrowAnyException();
+    assertThatCode(() -> hardDisks.stall(false)).doesNotThrowAnyException();
   }
 
   @Test
@@ -64,8 +57,7 @@ final class LivenessTest {
         .allSatisfy(
             seed ->
                 new SweepChurn(
-                        new LiveCluster(
-                            new SimRng(seed), DiskProfile.HDD, LinkProfile.GIGABIT, LEVEL, 0))
+                        new LiveCluster(new SimRng(seed), DiskProfile.HDD, LinkProfile.GIGABIT, 0))
                     .run());
   }
 
@@ -86,7 +78,7 @@ final class LivenessTest {
 
   @Test
   void aMissedTrimFreesTheDataAndLeavesItToAnOlderSnapshot() {
-    LiveCluster cluster = hardDisks.cluster(LEVEL, 0);
+    LiveCluster cluster = hardDisks.cluster(0);
     LiveVolume volume = cluster.volume(2);
     LiveNode away = cluster.node(1);
     Liveness.fill(volume, 3_000, 1);
@@ -109,7 +101,7 @@ final class LivenessTest {
 
   @Test
   void aReadOnTheLastReplicasHungDiskIsNotRepeated() {
-    LiveCluster cluster = hardDisks.cluster(LEVEL, 0);
+    LiveCluster cluster = hardDisks.cluster(0);
     LiveVolume volume = cluster.volume(1);
     Liveness.fill(volume, 1, 64);
     cluster.pass(10);
@@ -125,7 +117,7 @@ final class LivenessTest {
 
   @Test
   void backupsClonesAndRollbacksSkipTrimmedSpace() {
-    LiveCluster cluster = hardDisks.cluster(LEVEL, 0);
+    LiveCluster cluster = hardDisks.cluster(0);
     LiveVolume volume = hardDisks.trimmed(cluster);
     LiveNode node = cluster.node(0);
     Snapshot snapshot = volume.snapshot(1);
@@ -164,7 +156,7 @@ final class LivenessTest {
 
   @Test
   void aResumedRebuildSkipsWhatItHasAndReportsWhatIsLeft() {
-    LiveCluster cluster = hardDisks.cluster(LEVEL, 1);
+    LiveCluster cluster = hardDisks.cluster(1);
     LiveVolume volume = cluster.volume(1);
     LiveNode target = cluster.node(1);
     Liveness.fill(volume, 1_024, 4);
@@ -186,7 +178,7 @@ final class LivenessTest {
 
   @Test
   void aPromotionVoidsTheProgressOfARebuild() {
-    LiveCluster cluster = hardDisks.cluster(LEVEL, 1);
+    LiveCluster cluster = hardDisks.cluster(1);
     LiveVolume volume = cluster.volume(2);
     LiveNode stale = cluster.node(1);
     LiveNode target = cluster.node(2);

@@ -1,7 +1,6 @@
 package io.ashlar.sim;
 
 import io.ashlar.model.Blocks;
-import io.ashlar.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -38,11 +37,8 @@ final class Neighbours {
   private final LiveCluster cluster;
 
   Neighbours(Liveness hardware) {
-    this(hardware, FeatureLevel.SUPPORTED);
-  }
 
-  Neighbours(Liveness hardware, int featureLevel) {
-    cluster = hardware.cluster(featureLevel, 0);
+    cluster = hardware.cluster(0);
   }
 
   void runOne() {

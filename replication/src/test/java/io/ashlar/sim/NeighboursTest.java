@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class NeighboursTest {
   private static Neighbours on(DiskProfile disk, LinkProfile link) {
@@ -25,29 +24,27 @@ final class NeighboursTest {
         .doesNotThrowAnyException();
   }
 
-  private static Neighbours at(int featureLevel) {
+  private static Neighbours neighbours() {
     return new Neighbours(
-        new Liveness(new SimRng(1), DiskProfile.CONSUMER_SSD, LinkProfile.TEN_GIGABIT),
-        featureLevel);
+        new Liveness(new SimRng(1), DiskProfile.CONSUMER_SSD, LinkProfile.TEN_GIGABIT));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {7, 8})
-  void loadAloneEvictsNoReplica(int featureLevel) {
-    assertThatCode(at(featureLevel)::loadEvictsNoReplica).doesNotThrowAnyException();
+  @Test
+  void loadAloneEvictsNoReplica() {
+    assertThatCode(neighbours()::loadEvictsNoReplica).doesNotThrowAnyException();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {7, 8})
-  void aNeighbourDoesNotExcuseASlowLink(int featureLevel) {
+  @Test
+  void aNeighbourDoesNotExcuseASlowLink() {
     assertThatCode(
-            () -> at(featureLevel).slowReplicaIsEvicted(node -> node.linkDelayNanos = 150_000_000))
+            () -> neighbours().slowReplicaIsEvicted(node -> node.linkDelayNanos = 150_000_000))
         .doesNotThrowAnyException();
   }
 
   @Test
   void aNeighbourDoesNotExcuseASlowDisk() {
-    assertThatCode(() -> at(8).slowReplicaIsEvicted(node -> node.disk.delaySyncs(180_000_000)))
+    assertThatCode(
+            () -> neighbours().slowReplicaIsEvicted(node -> node.disk.delaySyncs(180_000_000)))
         .doesNotThrowAnyException();
   }
 }

@@ -123,11 +123,8 @@ final class Nemesis {
    * disk by now, so now and then its process dies at just this moment.
    */
   void sent(SimNode from, Message message) {
-    boolean binding =
-        message instanceof Message.Sealed
-            || message instanceof Message.Extents
-            || message instanceof Message.Digests
-            || message instanceof Sweep.Advanced;
+    boolean binding = message instanceof Message.Sealed || message instanceof Sweep.Advanced;
+
     if (active && binding && rng.oneIn(25)) {
       cluster.events().after(rng.between(0, SECOND / 2_000), () -> kill(from));
     }

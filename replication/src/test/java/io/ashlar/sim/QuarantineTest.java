@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.internal.quarantine.CrashHistory;
 import io.ashlar.internal.quarantine.Culprit;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.Snapshot;
 import io.ashlar.wire.Message;
@@ -28,9 +27,7 @@ final class QuarantineTest {
   }
 
   private void start(long seed) {
-    cluster =
-        new LiveCluster(
-            new SimRng(seed), DiskProfile.NVME, LinkProfile.TEN_GIGABIT, FeatureLevel.SUPPORTED, 0);
+    cluster = new LiveCluster(new SimRng(seed), DiskProfile.NVME, LinkProfile.TEN_GIGABIT, 0);
   }
 
   /** It throws in a response: either at once, or in the completion of a disk request. */

@@ -3,7 +3,6 @@ package io.ashlar.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.Blocks;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.model.internal.ReadRouting.Policy;
@@ -24,7 +23,7 @@ final class ReadBalancingTest {
   private LiveVolume volume;
 
   private void start(DiskProfile disk, LinkProfile link, int replicas) {
-    cluster = new LiveCluster(new SimRng(1), disk, link, FeatureLevel.SUPPORTED, 0);
+    cluster = new LiveCluster(new SimRng(1), disk, link, 0);
     volume = cluster.volume(replicas);
     Liveness.fill(volume, EXTENTS, Blocks.EXTENT_BLOCKS);
     cluster.pass(10);

@@ -9,6 +9,7 @@ import io.ashlar.model.CloneSource;
 import io.ashlar.model.Member;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.TestCloneSources;
 import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
@@ -50,9 +51,8 @@ final class SimClone {
     this.cluster = cluster;
     this.rng = rng;
     this.linked =
-        cluster.options().cloned()
-            && !cluster.hardware().startsReleased()
-            && (cluster.alwaysCloned() || !rng.fork("linked").oneIn(4));
+        cluster.options().cloned() && (cluster.alwaysCloned() || !rng.fork("linked").oneIn(4));
+
     int blocks = cluster.options().blocks();
     this.snapshot = source(cluster.options()).snapshot();
     BlockKind[] kinds = new BlockKind[blocks];
@@ -61,7 +61,7 @@ final class SimClone {
   }
 
   static CloneSource source(SimOptions options) {
-    return new CloneSource(SOURCE, new Snapshot(1, Version.of(1, options.blocks())));
+    return TestCloneSources.of(SOURCE, new Snapshot(1, Version.of(1, options.blocks())));
   }
 
   CloneSource source() {

@@ -7,12 +7,12 @@ import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.Blocks;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.TestVolumeViews;
 import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
@@ -100,12 +100,7 @@ public final class SimCluster {
     drawn = reverts() ? drawn.forReversions() : drawn;
     this.options = checksAvailability() ? drawn.forAvailability(rng.fork("size")) : drawn;
     events.runUntil(SECOND);
-    int released = checksAvailability() ? 4 : 3;
-    this.hardware =
-        new SimHardware(
-            events,
-            rng.fork("hardware"),
-            reverts() || isAged() ? FeatureLevel.SUPPORTED : released);
+    this.hardware = new SimHardware(events, rng.fork("hardware"));
     this.commits = new SimCommits(this, rng.fork("commits"));
     this.network =
         new SimNetwork(
@@ -164,7 +159,7 @@ public final class SimCluster {
     Membership membership =
         new Membership(
             77, epoch, Optional.empty(), Optional.empty(), 0, settled, members, List.of(), 0);
-    return new VolumeView(
+    return TestVolumeViews.of(
         VOLUME,
         1,
         (long) options.blocks() * Blocks.BLOCK_BYTES,

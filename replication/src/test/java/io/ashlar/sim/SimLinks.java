@@ -9,7 +9,6 @@ import io.ashlar.internal.network.ProbeResult;
 import io.ashlar.internal.network.ProbeResult.Kind;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.PeerAdvice;
 import io.ashlar.runtime.VolumeCoordinator;
 import java.util.ArrayList;
@@ -69,10 +68,6 @@ final class SimLinks {
     return cluster.events().now();
   }
 
-  private boolean measures(NodeId node) {
-    return Feature.LINK_REPORTS.enabledAt(cluster.hardware().featureLevel(node));
-  }
-
   private void probe(SimNode node) {
     Reporter reporter = reporters.get(node.id());
     List<Kind> kinds = new ArrayList<>();
@@ -99,8 +94,8 @@ final class SimLinks {
     if (network.isCut(from, to.id()) || network.isCut(to.id(), from)) {
       return ProbeResult.of(Kind.TIMED_OUT);
     }
-    if (!to.up() || !measures(from)) {
-      return ProbeResult.of(to.up() ? Kind.PASSED : Kind.REFUSED);
+    if (!to.up()) {
+      return ProbeResult.of(Kind.REFUSED);
     }
     int percent = network.lossPercent(from, to.id());
     int lost = (int) IntStream.range(0, PACKETS).filter(_ -> rng.nextInt(100) < percent).count();
@@ -140,7 +135,7 @@ final class SimLinks {
         .histories
         .forEach(
             (to, history) -> {
-              LinkQuality link = history.quality(now()).since(measures(from) ? Long.MAX_VALUE : 0);
+              LinkQuality link = history.quality(now()).since(Long.MAX_VALUE);
               if (settled.contains(to) || link.isFlapping()) {
                 links.put(to, link);
               }
@@ -181,7 +176,6 @@ final class SimLinks {
 
   private Optional<PeerAdvice> advice(SimNode caller) {
     return Optional.of(caller.id())
-        .filter(this::measures)
         .map(
             it ->
                 graph.advice(

@@ -46,8 +46,6 @@ final class SimMessages {
     switch (message) {
       case Write write when write.run().payload() != null -> write.run().payload().retain();
       case Message.Data data when data.run().payload() != null -> data.run().payload().retain();
-      case Message.ExtentData data when data.run().payload() != null ->
-          data.run().payload().retain();
       case Forwarded forwarded when forwarded.payload() != null -> forwarded.payload().retain();
       default -> {}
     }

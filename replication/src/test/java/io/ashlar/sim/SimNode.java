@@ -5,7 +5,6 @@ import io.ashlar.env.Disk;
 import io.ashlar.env.Offload;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.CompetingResync;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
@@ -197,7 +196,7 @@ public final class SimNode {
             ports.timers(),
             roster.of(this, thisLife, cluster.events(), rng.fork("roster" + thisLife)));
     cluster.balance().processStarted(this, engine);
-    replicas = new ReplicaHost(ports, engine, () -> cluster.hardware().featureLevel(id));
+    replicas = new ReplicaHost(ports, engine);
     replicas.start();
     tickStores();
     if (cluster.contended()) {
@@ -220,7 +219,7 @@ public final class SimNode {
 
   /** As the heartbeat does. */
   private void reportFlushes() {
-    if (!cutFromStore && Feature.DURABILITY.enabledAt(cluster.hardware().featureLevel(id))) {
+    if (!cutFromStore) {
       coordinator.ifPresent(it -> cluster.records().report(it.machine().flushedVersion()));
     }
   }

@@ -5,6 +5,7 @@ import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
+import io.ashlar.model.TestVolumeViews;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.MembershipValidation;
@@ -47,7 +48,7 @@ public final class SimRecordStore {
 
   private Function<SimNode, Optional<PeerAdvice>> advisor = _ -> Optional.empty();
 
-  /** Whether nodes that the record does not name are refused it, as from feature level 3. */
+  /** Whether nodes that the record does not name are refused it. */
   private final boolean withholds;
 
   /** No coordinator may change the record meanwhile. */
@@ -175,7 +176,7 @@ public final class SimRecordStore {
   }
 
   private VolumeView withMembership(Membership next, long revision) {
-    return new VolumeView(
+    return TestVolumeViews.of(
             view.volume(),
             revision,
             view.sizeBytes(),

@@ -22,24 +22,9 @@ import java.util.List;
 
 /** Formats and opens the production store on simulated disks. */
 public final class SimStores {
-  /** A store on its own, at the current feature level. */
-  public static final NodeBudget LINKING =
-      new NodeBudget() {
-        @Override
-        public boolean reportsSharing() {
-          return true;
-        }
 
-        @Override
-        public boolean detectsLostWrites() {
-          return true;
-        }
-
-        @Override
-        public boolean mayDowngrade() {
-          return NodeBudget.NONE.mayDowngrade();
-        }
-      };
+  /** Without a node, but otherwise as on one. */
+  private static final NodeBudget BUDGET = new NodeBudget() {};
 
   /** As little as possible, so that nodes come and go. */
   private static final long MAP_CACHE_BYTES = 1;
@@ -83,7 +68,7 @@ public final class SimStores {
                 pool,
                 timers,
                 new StoreOptions(MAP_CACHE_BYTES, SCRUB, options.largeEntries())
-                    .within(LINKING, MAP_CACHE_BYTES)));
+                    .within(BUDGET, MAP_CACHE_BYTES)));
       }
       return DiskPool.open(stores, pool, timers, roster, new PoolOptions(options.shardShift()));
     } catch (IOException e) {

@@ -3,7 +3,6 @@ package io.ashlar.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.store.ReplicaStore;
 import org.junit.jupiter.api.Test;
 
@@ -12,8 +11,7 @@ import org.junit.jupiter.api.Test;
  */
 final class StrayTrimTest {
   private final LiveCluster cluster =
-      new LiveCluster(
-          new SimRng(1), DiskProfile.CONSUMER_SSD, LinkProfile.GIGABIT, FeatureLevel.SUPPORTED, 0);
+      new LiveCluster(new SimRng(1), DiskProfile.CONSUMER_SSD, LinkProfile.GIGABIT, 0);
   private final LiveNode away = cluster.node(1);
 
   @Test

@@ -172,11 +172,6 @@ final class AgedRig {
           public long nanos() {
             return mine.now();
           }
-
-          @Override
-          public boolean detectsLostWrites() {
-            return true;
-          }
         };
     StoreOptions options = new StoreOptions(cacheBytes, ScrubPlan.NEVER).within(node, cacheBytes);
     try {

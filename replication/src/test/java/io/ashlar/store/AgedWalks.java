@@ -10,6 +10,7 @@ import io.ashlar.model.Version;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.protocol.ReplicaSession;
+import io.ashlar.protocol.internal.Allowance;
 import io.ashlar.protocol.replica.ResyncSource;
 import io.ashlar.runtime.SnapshotBlocks;
 import io.ashlar.store.ReplicaStore.Result;
@@ -246,8 +247,8 @@ final class AgedWalks {
           @Override
           public void close() {}
         };
-    ResyncSource source = new ResyncSource(null, volume(), null, null);
-    ReplicaSession session = new ReplicaSession(link, volume(), null);
+    ResyncSource source = new ResyncSource(null, volume(), null);
+    ReplicaSession session = new ReplicaSession(link, volume(), null, new Allowance());
     while (ends.getLast() < extents()) {
       long from = ends.getLast();
       source.compare(

@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
-import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.store.map.Place;
 import io.ashlar.store.segment.Segments;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A live block that the cleaner's shortcuts miss is neither lost nor keeps its segment (I19). */
 final class CleanerShortcutsTest {
@@ -62,18 +59,10 @@ final class CleanerShortcutsTest {
     churnUntilMoved(1);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void marksSurviveAGracefulRestartIfTheFeatureLevelAllows(boolean allowed) {
-    NodeBudget node =
-        new NodeBudget() {
-          @Override
-          public boolean savesDeadBlockHints() {
-            return allowed;
-          }
-        };
+  @Test
+  void marksSurviveAGracefulRestart() {
     StoreFixture own = new StoreFixture(1, SEGMENTS);
-    own.options = own.options.within(node, own.options.mapCacheBytes());
+
     LogReplica volume = (LogReplica) own.format().open().create("v");
     own.write(volume, COLD, 10);
     long page = Place.pageNumber(volume.content().map(0).place(COLD));
@@ -87,7 +76,7 @@ final class CleanerShortcutsTest {
 
     Segments restored = own.store.segments();
     assertThat(restored.isKnownDead(restored.segmentOf(page), restored.pageOf((int) page)))
-        .isEqualTo(allowed);
+        .isTrue();
     assertThat(StoreProbe.liveUnits(own.store)).isEqualTo(restored.liveTotal());
   }
 

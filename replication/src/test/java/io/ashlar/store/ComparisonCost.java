@@ -3,6 +3,7 @@ package io.ashlar.store;
 import io.ashlar.env.Link;
 import io.ashlar.model.Blocks;
 import io.ashlar.protocol.ReplicaSession;
+import io.ashlar.protocol.internal.Allowance;
 import io.ashlar.protocol.replica.ResyncSource;
 import io.ashlar.sim.DiskProfile;
 import io.ashlar.wire.Message;
@@ -38,8 +39,8 @@ public final class ComparisonCost implements Link<Message> {
   }
 
   private void measure(ScaleRig rig, int pass) {
-    ResyncSource source = new ResyncSource(null, rig.volume(), null, null);
-    ReplicaSession session = new ReplicaSession(this, rig.volume(), null);
+    ResyncSource source = new ResyncSource(null, rig.volume(), null);
+    ReplicaSession session = new ReplicaSession(this, rig.volume(), null, new Allowance());
     long before = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     while (cursor < Blocks.extentOf(BLOCKS)) {
       long from = cursor;

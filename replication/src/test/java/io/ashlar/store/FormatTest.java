@@ -94,7 +94,7 @@ final class FormatTest {
   void noSegmentIsBehindTheLastPlaceThatCanBeNamed() {
     int pages = StoreFormat.SEGMENT_BYTES_DEFAULT / Format.PAGE_BYTES;
     int last = Format.segmentCountMax(pages) - 1;
-    Segments segments = new Segments(last + 1, pages);
+    Segments segments = new Segments(last + 1, pages, Integer.MAX_VALUE);
     long end = Format.DATA_OFFSET + (last + 1L) * StoreFormat.SEGMENT_BYTES_DEFAULT;
     assertThat(segments.offsetBytes(last, pages - 1)).isEqualTo(end - Format.PAGE_BYTES);
     assertThat(segments.segmentOf(segments.diskPage(last, pages - 1))).isEqualTo(last);

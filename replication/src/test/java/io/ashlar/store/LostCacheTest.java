@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.BlockRun;
 import io.ashlar.sim.SimMedium;
-import io.ashlar.sim.SimStores;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,7 @@ final class LostCacheTest {
     int refused = 0;
     int opened = 0;
     for (long seed = 1; seed <= Long.getLong("sim.seeds", 12); seed++) {
-      StoreFixture fixture = linking(new StoreFixture(seed, 64).varied()).format().open();
+      StoreFixture fixture = new StoreFixture(seed, 64).varied().format().open();
       fixture.create("v");
       List<Integer> blockByVersion = new ArrayList<>(List.of(-1));
       write(fixture, blockByVersion, fixture.rng.nextInt(1200));
@@ -29,7 +28,7 @@ final class LostCacheTest {
       write(fixture, blockByVersion, 20 << fixture.rng.nextInt(6));
       for (int loss = 0; loss < 20; loss++) {
         StoreFixture after =
-            linking(new StoreFixture(seed, fixture.medium.withoutCache(older, fixture.rng)));
+            new StoreFixture(seed, fixture.medium.withoutCache(older, fixture.rng));
         try {
           assertPrefix(after.tryOpen(), blockByVersion, seed);
           opened++;
@@ -67,7 +66,7 @@ final class LostCacheTest {
   }
 
   private static List<Integer> closeAndLoseOneCache(PoolFixture fixture) {
-    StoreFixture on = linking(fixture.on);
+    StoreFixture on = fixture.on;
     fixture.acceptsStale = false;
     ReplicaStore replica = fixture.open().create("v");
     on.persist(replica, replica.meta().running("boot"));
@@ -90,7 +89,7 @@ final class LostCacheTest {
   @Test
   void aPowerLossNeverRefusesTheDiskAndLeavesAPrefix() {
     for (long seed = 1; seed <= 4 * Long.getLong("sim.seeds", 12); seed++) {
-      StoreFixture fixture = linking(new StoreFixture(seed, 64).varied()).format().open();
+      StoreFixture fixture = new StoreFixture(seed, 64).varied().format().open();
       fixture.create("v");
       List<Integer> blockByVersion = new ArrayList<>(List.of(-1));
       for (int life = 0; life < 4; life++) {
@@ -113,7 +112,7 @@ final class LostCacheTest {
 
   @Test
   void anIndexPageFromAnEarlierUseOfItsSegmentIsNotBelieved() {
-    StoreFixture fixture = linking(new StoreFixture(1, 64)).format().open();
+    StoreFixture fixture = new StoreFixture(1, 64).format().open();
     fixture.create("v");
     byte[] earlier = new byte[ONE_BLOCK_LEAF_BYTES];
     fixture.medium.read(rewriteLeaf(fixture, 1), earlier);
@@ -131,11 +130,6 @@ final class LostCacheTest {
     fixture.store.checkpoint();
     fixture.settle();
     return StoreProbe.leafOffset(fixture.replica("v"), 0).orElseThrow();
-  }
-
-  private static StoreFixture linking(StoreFixture fixture) {
-    fixture.options = fixture.options.within(SimStores.LINKING, fixture.options.mapCacheBytes());
-    return fixture;
   }
 
   private static void write(StoreFixture fixture, List<Integer> blockByVersion, int count) {

@@ -140,16 +140,8 @@ final class NodeScaleBenchmark {
 
   private static void backups(int divisor) {
     int gibibytes = 4096 / divisor / SHRINK;
-    for (int level : new int[] {3, 4}) {
-      BackupCost.Requests requests = BackupCost.measure(gibibytes, 256, level);
-      report(
-          gibibytes + " GiB",
-          "requests of a backup at feature level " + level,
-          (double) requests.backup());
-      report(
-          gibibytes + " GiB",
-          "requests of a pruning at feature level " + level,
-          (double) requests.pruning());
-    }
+    BackupCost.Requests requests = BackupCost.measure(gibibytes, 256);
+    report(gibibytes + " GiB", "requests of a backup", (double) requests.backup());
+    report(gibibytes + " GiB", "requests of a pruning", (double) requests.pruning());
   }
 }

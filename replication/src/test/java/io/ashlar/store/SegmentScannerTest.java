@@ -44,7 +44,7 @@ final class SegmentScannerTest {
   }
 
   private SegmentScanner.Scan scan() throws IOException {
-    Segments segments = new Segments(1, PAGES);
+    Segments segments = new Segments(1, PAGES, Integer.MAX_VALUE);
     try (SegmentWindow window = new SegmentWindow(disk, new SimPool(), segments)) {
       return new SegmentScanner(window, SUPERBLOCK, 0, NEW, Long.MAX_VALUE, 1).scan();
     }

@@ -37,17 +37,6 @@ public final class WebhookServer implements AutoCloseable {
   private final GuardedHttp server;
 
   /**
-   * @param dnsName of the Service, which the API server verifies
-   */
-  public WebhookServer(
-      InetSocketAddress listen,
-      CertificateAuthority authority,
-      String dnsName,
-      PodAdmission admission) {
-    this(listen, authority, dnsName, admission, _ -> {});
-  }
-
-  /**
    * @param evictions is told the name of each pod whose eviction is requested
    */
   public WebhookServer(

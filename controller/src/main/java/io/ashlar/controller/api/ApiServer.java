@@ -45,9 +45,6 @@ import io.ashlar.controller.backup.Images;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.backup.Targets;
-import io.ashlar.controller.csi.VolumeWork;
-import io.ashlar.controller.nodes.Trust;
-import io.ashlar.controller.telemetry.EventLog;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.http.GuardedHttp;
 import java.io.IOException;
@@ -69,11 +66,7 @@ public final class ApiServer implements AutoCloseable {
    * @param dnsName for a certificate from the cluster's authority
    */
   public record Remote(
-      InetSocketAddress listen, Path tlsFolder, Path tokenFile, Path usersFile, String dnsName) {
-    public Remote(InetSocketAddress listen, Path tlsFolder, Path tokenFile) {
-      this(listen, tlsFolder, tokenFile, null, "localhost");
-    }
-  }
+      InetSocketAddress listen, Path tlsFolder, Path tokenFile, Path usersFile, String dnsName) {}
 
   private final GuardedHttp local;
   private final Optional<HttpsListener> remote;
@@ -93,48 +86,6 @@ public final class ApiServer implements AutoCloseable {
         users,
         socket,
         remote);
-  }
-
-  /**
-   * Serves only volumes, snapshots and nodes.
-   *
-   * @deprecated pass {@link ApiServices}
-   */
-  @Deprecated
-  public ApiServer(VolumeWork work, Optional<Trust> trust, Path socket, Optional<Remote> remote)
-      throws IOException {
-    this(
-        coreRouter(ApiContext.withoutTelemetry(work, trust, null).services()),
-        trust.map(it -> it::authority),
-        Optional.empty(),
-        socket,
-        remote);
-  }
-
-  /**
-   * The same, with {@code /cluster}.
-   *
-   * @deprecated pass {@link ApiServices}
-   */
-  @Deprecated
-  public ApiServer(
-      VolumeWork work,
-      Optional<Trust> trust,
-      Supplier<ClusterStatus> status,
-      Path socket,
-      Optional<Remote> remote)
-      throws IOException {
-    this(ApiContext.withoutTelemetry(work, trust, status), Optional.empty(), socket, remote);
-  }
-
-  /**
-   * @deprecated pass {@link ApiServices}
-   */
-  @Deprecated
-  public ApiServer(
-      ApiContext context, Optional<Authenticator> users, Path socket, Optional<Remote> remote)
-      throws IOException {
-    this(context.services(), users, socket, remote);
   }
 
   private ApiServer(
@@ -197,11 +148,6 @@ public final class ApiServer implements AutoCloseable {
 
   private static Router.Admission admission(ApiServices api) {
     return (exchange, caller, route) -> Scope.admit(api, exchange, caller, route);
-  }
-
-  private static Router coreRouter(ApiServices api) {
-    return new Router(
-        coreResources(api), admission(api), new AuditLog(new EventLog(Optional.empty())));
   }
 
   private static List<Resource> coreResources(ApiServices context) {

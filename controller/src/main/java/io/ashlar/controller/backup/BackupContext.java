@@ -1,7 +1,6 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.controller.backup.internal.Movers;
-import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.repository.TargetCredentials;
 import io.ashlar.controller.internal.request.Deadline;
@@ -22,26 +21,6 @@ public record BackupContext(
     NodeChannels channels,
     BackupEnvironment environment,
     Events events) {
-  /**
-   * @deprecated pass {@link Services}
-   */
-  @Deprecated
-  public BackupContext(
-      VolumeWork work,
-      Catalog catalog,
-      NodeChannels channels,
-      BackupEnvironment environment,
-      Events events) {
-    this(work.services(), catalog, channels, environment, events);
-  }
-
-  /**
-   * @deprecated use {@link #services}
-   */
-  @Deprecated
-  public VolumeWork work() {
-    return VolumeWork.of(services);
-  }
 
   /** For callers that wait less. */
   public BackupContext waiting(Duration longest) {

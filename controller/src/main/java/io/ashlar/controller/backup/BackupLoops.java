@@ -19,7 +19,6 @@ import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.controller.store.ClusterStore.Subscription;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -135,8 +134,7 @@ public final class BackupLoops implements AutoCloseable {
     List<Versioned<TargetRecord>> due =
         catalog.targets.cached().all().stream().filter(targets::wanted).toList();
     List<Versioned<ScheduleRecord>> schedules = catalog.schedules.cached().all();
-    // Custom resources can be written before the nodes are upgraded.
-    if (!(due.isEmpty() && schedules.isEmpty()) && catalog.targets.allows(Feature.BACKUPS)) {
+    if (!(due.isEmpty() && schedules.isEmpty())) {
       due.forEach(it -> targetLoop.kick(it.key()));
       schedules.forEach(it -> scheduleLoop.kick(it.key()));
     }

@@ -29,7 +29,6 @@ import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
 
@@ -282,8 +281,7 @@ final class BackupReconciler {
   private boolean sharesLaterSweep(BackupRecord backup) {
     Manifest manifest = backup.manifest();
     if (manifest.content().root().isEmpty()
-        || manifest.intervalSeconds().orElse(Long.MAX_VALUE) > FREQUENT_SECONDS
-        || !catalog.backups.allows(Feature.TOMBSTONE_BUNDLES)) {
+        || manifest.intervalSeconds().orElse(Long.MAX_VALUE) > FREQUENT_SECONDS) {
       return false;
     }
     List<BackupRecord> kept =
@@ -355,7 +353,7 @@ final class BackupReconciler {
     marks.markOthers(backup, status.getDamagedMap());
     BackupRecord ready = backup.in(Phase.READY, Manifest.parse(status.getManifest()));
     if (status.containsDamaged(backup.id())) {
-      return marks.marked(ready, status.getDamagedOrThrow(backup.id()));
+      return ready.damagedBy(status.getDamagedOrThrow(backup.id()));
     }
     // A verification found damage meanwhile, perhaps in a pack that this one has inherited.
     return !ready.base() && !ready.manifest().content().parent().isEmpty()
@@ -372,7 +370,7 @@ final class BackupReconciler {
           .ofVolume(backup.volumeId(), backup.target())
           .filter(it -> it.base() && !it.id().equals(backup.id()))
           .forEach(it -> catalog.update(it.id(), BackupRecord::notBase));
-      return marks.marked(backup.notBase(), status.getMessage());
+      return backup.notBase().damagedBy(status.getMessage());
     }
     if (attempt.stuck() && backup.phase() == Phase.READY) {
       return backup.with(Verification.FAILED).with(attempt);

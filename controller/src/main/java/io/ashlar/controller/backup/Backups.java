@@ -6,7 +6,6 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.backup.internal.Manifests;
 import io.ashlar.controller.backup.internal.PointFiles;
-import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.standby.Standby;
 import io.ashlar.controller.state.RefusedException;
@@ -192,15 +191,13 @@ public record Backups(BackupContext context) {
   }
 
   private Optional<Lineage> lineage(VolumeRecord volume) {
-    return Optional.of(context.histories())
-        .filter(Histories::recordsLineage)
-        .map(it -> it.lineageOf(volume));
+    return Optional.of(context.histories().lineageOf(volume));
   }
 
   /** For standbys, which cannot read it from backups that retention has thinned out. */
   private Optional<Long> intervalSeconds(String schedule) {
     return Optional.of(schedule)
-        .filter(it -> !it.isEmpty() && context.histories().recordsLineage())
+        .filter(it -> !it.isEmpty())
         .flatMap(context.catalog().schedules.cached()::get)
         .map(it -> Standby.intervalSeconds(it.value().spec().times(), context.epochMillis()));
   }

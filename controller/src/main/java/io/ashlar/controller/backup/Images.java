@@ -14,8 +14,6 @@ import io.ashlar.control.v1.ImageChunk;
 import io.ashlar.control.v1.ReadImageReply;
 import io.ashlar.control.v1.ReadImageRequest;
 import io.ashlar.controller.backup.internal.Manifests;
-import io.ashlar.controller.csi.Snapshots;
-import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.volume.RestoreSeed;
 import io.ashlar.controller.internal.volume.VolumeRequest;
@@ -27,7 +25,6 @@ import io.ashlar.controller.state.backup.Attempt;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
-import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.internal.image.DeclaredSize;
 import io.ashlar.internal.image.ImageContainer;
 import io.ashlar.internal.image.ImageLayout;
@@ -87,14 +84,6 @@ public record Images(BackupContext context) {
                 Optional.empty(),
                 Map.of()),
             context.deadline());
-  }
-
-  /**
-   * @deprecated pass a {@link VolumeRequest}
-   */
-  @Deprecated
-  public VolumeRecord begin(CreateVolumeRequest request, String token, String keySecret) {
-    return begin(CsiCalls.volumeRequest(request), token, keySecret);
   }
 
   /**
@@ -215,14 +204,6 @@ public record Images(BackupContext context) {
             () ->
                 new RefusedException(
                     Kind.WRONG_STATE, "volume %s is not being imported", volume.spec().name()));
-  }
-
-  /**
-   * @deprecated pass a {@link TakenSnapshot}
-   */
-  @Deprecated
-  public Page read(Snapshots.Taken taken, long offset, String keySecret) {
-    return read(new TakenSnapshot(taken.volume(), taken.snapshot()), offset, keySecret);
   }
 
   /** Decrypts here, so that a node with only a replica never gets the key. */

@@ -1,19 +1,14 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.control.v1.JobStatus;
-import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.mirror.Mirrors;
-import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.restore.NamespacePlan;
 import io.ashlar.controller.internal.restore.RestoreToClaim;
 import io.ashlar.controller.internal.standby.Promotions;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
-import io.ashlar.controller.state.backup.Restore;
-import io.ashlar.csi.v1.CreateVolumeRequest;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /** Requests about restores and standby volumes. The leader does the work. */
@@ -30,19 +25,6 @@ public record Restores(BackupContext context) {
     SWITCHOVER
   }
 
-  /**
-   * @deprecated pass a {@link VolumeRequest}
-   */
-  @Deprecated
-  public VolumeRecord create(
-      CreateVolumeRequest request, BackupRecord backup, boolean standby, String keySecret) {
-    return create(
-        CsiCalls.volumeRequest(request.toBuilder().clearVolumeContentSource().build()),
-        backup,
-        standby,
-        keySecret);
-  }
-
   /** With the backup's parameters as defaults. Repeating it retries a failed restore at once. */
   public VolumeRecord create(
       VolumeRequest request, BackupRecord backup, boolean standby, String keySecret) {
@@ -50,15 +32,6 @@ public record Restores(BackupContext context) {
         .wiring()
         .restoreVolumes()
         .createWithSettings(request, backup, standby, keySecret);
-  }
-
-  public VolumeRecord create(
-      VolumeRequest request,
-      BackupRecord backup,
-      Restore restore,
-      Map<String, String> defaults,
-      Deadline deadline) {
-    return context.wiring().restoreVolumes().create(request, backup, restore, defaults, deadline);
   }
 
   /**

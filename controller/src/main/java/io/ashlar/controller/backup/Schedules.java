@@ -19,23 +19,15 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** Requests about schedules, and which volumes they select. */
 public record Schedules(BackupContext context) {
-
-  /** Those that releases up to 0.6.0 reject. */
-  private static final Pattern NEW_SPELLINGS =
-      Pattern.compile(
-          "(?i)[?+]|TZ=|(^|[\\s,]),|,(\\s|$)|@every"
-              + " (?![1-9][0-9]{0,5}[smh]\\s*$)|/0|^[^@]*[0-9]{3}");
 
   public List<Versioned<ScheduleRecord>> list() {
     return records().cached().all();
@@ -52,21 +44,6 @@ public record Schedules(BackupContext context) {
     Optional<ScheduleSpec> before = records().get(name).map(it -> it.value().spec());
     boolean sameTimes = before.isPresent() && before.get().cron().equals(given.cron());
     ScheduleSpec spec = sameTimes ? given : given.withCron(Cron.portable(given.cron()));
-    if (!records().allows(Feature.SCHEDULE_SPELLINGS)
-        && NEW_SPELLINGS.matcher(spec.cron()).find()) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "cron '%s' needs cluster feature level %d: use five plain fields, or finish the upgrade",
-          spec.cron(),
-          Feature.SCHEDULE_SPELLINGS.level());
-    }
-    if (spec.timeZone().matches("[-+].*") && !records().allows(Feature.TIME_ZONE_OFFSETS)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "an offset as time zone needs cluster feature level %d: name a zone, or finish the"
-              + " upgrade",
-          Feature.TIME_ZONE_OFFSETS.level());
-    }
     if (!spec.target().isEmpty()) {
       new Targets(context).requireWritable(spec.target());
     }
@@ -84,12 +61,10 @@ public record Schedules(BackupContext context) {
 
   /** See {@link RetentionState#observed}. */
   public ScheduleRecord observed(ScheduleRecord schedule) {
-    return records().allows(Feature.RETENTION_STATE)
-        ? RetentionState.observed(
-            schedule,
-            context.cluster().clock().age().era(),
-            context.cluster().nodes().time().latestMillis())
-        : schedule;
+    return RetentionState.observed(
+        schedule,
+        context.cluster().clock().age().era(),
+        context.cluster().nodes().time().latestMillis());
   }
 
   /** The points that only the schedule's grace period still holds, from the caches. */
@@ -185,13 +160,13 @@ public record Schedules(BackupContext context) {
 
   /** A retained volume still records its claim, whose name another may have taken. */
   private Predicate<VolumeRecord> named(List<String> patterns) {
-    boolean byClaim = records().allows(Feature.SCHEDULE_SPELLINGS);
+
     Map<String, Set<VolumeId>> bound = new HashMap<>();
     return volume -> {
       if (patterns.stream().anyMatch(it -> matches(it, volume))) {
         return true;
       }
-      if (!byClaim || patterns.stream().noneMatch(it -> matchesClaim(it, volume))) {
+      if (patterns.stream().noneMatch(it -> matchesClaim(it, volume))) {
         return false;
       }
       return context.environment() instanceof StandaloneEnvironment

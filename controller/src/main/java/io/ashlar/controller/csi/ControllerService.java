@@ -103,22 +103,6 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     this.backups = backups;
   }
 
-  /**
-   * @deprecated pass {@link Services}
-   */
-  @Deprecated
-  public ControllerService(VolumeWork work) {
-    this(work, Optional.empty());
-  }
-
-  /**
-   * @deprecated pass {@link Services}
-   */
-  @Deprecated
-  public ControllerService(VolumeWork work, Optional<BackupHandler> backups) {
-    this(work.services(), backups);
-  }
-
   private Deadline deadline() {
     return CsiCalls.deadline(services);
   }

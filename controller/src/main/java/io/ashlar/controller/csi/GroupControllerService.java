@@ -27,14 +27,6 @@ public final class GroupControllerService extends GroupControllerImplBase {
     this.services = services;
   }
 
-  /**
-   * @deprecated pass {@link Services}
-   */
-  @Deprecated
-  public GroupControllerService(VolumeWork work) {
-    this(work.services());
-  }
-
   private static <R> void respond(StreamObserver<R> observer, R response) {
     observer.onNext(response);
     observer.onCompleted();

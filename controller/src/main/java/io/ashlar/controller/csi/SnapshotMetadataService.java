@@ -38,14 +38,6 @@ public final class SnapshotMetadataService extends SnapshotMetadataImplBase {
     this.snapshots = snapshots;
   }
 
-  /**
-   * @deprecated pass the {@link SnapshotService}
-   */
-  @Deprecated
-  public SnapshotMetadataService(VolumeWork work) {
-    this(work.services().snapshots());
-  }
-
   @Override
   public void getMetadataAllocated(
       GetMetadataAllocatedRequest request, StreamObserver<GetMetadataAllocatedResponse> observer) {

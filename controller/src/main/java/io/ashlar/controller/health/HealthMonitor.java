@@ -26,14 +26,6 @@ public final class HealthMonitor implements AutoCloseable {
   /** A name can be reused by a new volume. */
   private record Reported(VolumeId volume, HealthReport health) {}
 
-  /**
-   * @param status called with the key of each volume that may have changed; rewrites a status that
-   *     is outdated
-   */
-  public HealthMonitor(Cluster cluster, Events events, BiConsumer<String, HealthReport> status) {
-    this(cluster, events, status, cluster.platform());
-  }
-
   public HealthMonitor(
       Cluster cluster, Events events, BiConsumer<String, HealthReport> status, Clock clock) {
     this.cluster = cluster;

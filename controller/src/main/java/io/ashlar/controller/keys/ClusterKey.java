@@ -8,7 +8,6 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.seal.DataKey;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -30,10 +29,6 @@ public final class ClusterKey {
   private final ClusterKeyStore store;
   private final Records<VolumeRecord> volumes;
   private final Supplier<Optional<String>> otherDependent;
-
-  public ClusterKey(ClusterKeyStore store, Records<VolumeRecord> volumes) {
-    this(store, volumes, Optional::empty);
-  }
 
   /**
    * @param otherDependent says what besides volumes needs the key, by a consistent read
@@ -57,13 +52,6 @@ public final class ClusterKey {
   }
 
   WrappedKey newKey() {
-    if (!volumes.allows(Feature.CLUSTER_KEY)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "encryption with the cluster key needs feature level %d: finish the upgrade ('ashlar"
-              + " cluster get' shows what it waits for), or name a Secret in the StorageClass",
-          Feature.CLUSTER_KEY.level());
-    }
     return use(store.read().orElseGet(this::generate), Keyring::newKey);
   }
 

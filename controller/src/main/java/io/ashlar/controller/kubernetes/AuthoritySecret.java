@@ -105,12 +105,6 @@ public final class AuthoritySecret {
     };
   }
 
-  /** Refills what was emptied since the start. Never overwrites another authority in the Secret. */
-  public void repair(CertificateAuthority inUse) {
-    known = known.or(() -> Optional.of(Authorities.of(inUse)));
-    var _ = update(UnaryOperator.identity());
-  }
-
   private Authorities update(UnaryOperator<Authorities> change) {
     try {
       return synchronize(change);

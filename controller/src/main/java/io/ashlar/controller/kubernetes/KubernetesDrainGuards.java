@@ -60,20 +60,16 @@ final class KubernetesDrainGuards implements DrainGuards, AutoCloseable {
   /** The guard of each pod that has started, whether it is ready or not. */
   private final Projection<String> started;
 
-  /**
-   * @param scheduled false for a guard of 0.2.0, which bypasses the scheduler and so any cordon
-   */
   private record Guard(
       NodeId node,
       String uid,
       String templateVersion,
       boolean scaledUp,
       boolean running,
-      boolean scheduled,
       Set<String> tolerated,
       Instant evictedAt) {
     boolean predatesCordon() {
-      return scheduled && !GuardObjects.passesCordon(tolerated);
+      return !GuardObjects.passesCordon(tolerated);
     }
 
     boolean wasEvictedWithin(Duration time) {
@@ -145,7 +141,6 @@ final class KubernetesDrainGuards implements DrainGuards, AutoCloseable {
                     annotations.getOrDefault(GuardObjects.TEMPLATE_VERSION, ""),
                     deployment.getSpec().getReplicas() > 0,
                     ready > 0,
-                    pod.getNodeName() == null,
                     pod.getTolerations().stream()
                         .map(it -> Objects.requireNonNullElse(it.getKey(), ""))
                         .collect(Collectors.toSet()),
@@ -171,8 +166,7 @@ final class KubernetesDrainGuards implements DrainGuards, AutoCloseable {
   }
 
   private boolean hasBudget(Guard guard) {
-    return !guard.scheduled()
-        || budgets.get(namespace + "/" + name(guard.node())).equals(Optional.of(guard.uid()));
+    return budgets.get(namespace + "/" + name(guard.node())).equals(Optional.of(guard.uid()));
   }
 
   /** A pod that does not tolerate the cordon was scheduled before it. */
@@ -208,8 +202,7 @@ final class KubernetesDrainGuards implements DrainGuards, AutoCloseable {
     // An unready pod on a dead node blocks a drain too, which would take its replacement for
     // success.
     boolean cannotStart =
-        guard.scheduled()
-            && !guard.running()
+        !guard.running()
             && !guard.tolerated().containsAll(GuardObjects.tolerable(nodeTaints))
             && started.all().noneMatch(name(guard.node())::equals);
     boolean cordonHasEnded = !guard.predatesCordon() && !GuardObjects.passesCordon(nodeTaints);

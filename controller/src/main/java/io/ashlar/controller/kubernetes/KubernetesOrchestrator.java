@@ -25,27 +25,6 @@ public final class KubernetesOrchestrator implements AutoCloseable {
   private final BackupEnvironment backupEnvironment;
 
   /**
-   * Blocks until the informers are filled.
-   *
-   * @param guardTemplate name of the drain guards' PodTemplate; empty for no drain protection
-   */
-  public KubernetesOrchestrator(
-      KubernetesClient client, String namespace, Optional<String> guardTemplate) {
-    this(client, namespace, guardTemplate, Set.of());
-  }
-
-  /**
-   * @param reservedSecrets the controllers' own Secrets, which users may not name
-   */
-  public KubernetesOrchestrator(
-      KubernetesClient client,
-      String namespace,
-      Optional<String> guardTemplate,
-      Set<String> reservedSecrets) {
-    this(client, namespace, guardTemplate, reservedSecrets, List.of());
-  }
-
-  /**
    * @param poolClaims the claims in the namespace that serve as the nodes' disks
    */
   public KubernetesOrchestrator(

@@ -1,5 +1,6 @@
 package io.ashlar.controller.kubernetes;
 
+import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -11,8 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Labels of the claim that a volume is created for. */
-@SuppressWarnings("deprecation") // released with this supertype
-public final class PersistentVolumeClaims implements io.ashlar.controller.csi.ClaimLabels {
+public final class PersistentVolumeClaims implements ClaimSource {
   private final KubernetesClient client;
 
   public PersistentVolumeClaims(KubernetesClient client) {

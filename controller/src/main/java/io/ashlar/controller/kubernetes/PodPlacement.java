@@ -37,20 +37,12 @@ public final class PodPlacement implements AutoCloseable {
 
   public record Options(HostPort listen, PluginNodes plugin) {}
 
-  /** Blocks until the caches are filled. */
-  public PodPlacement(
-      KubernetesClient client,
-      String namespace,
-      CertificateAuthority authority,
-      Options options,
-      Function<VolumeId, List<String>> locations) {
-    this(client, namespace, authority, options, locations, Optional.empty());
-  }
-
   /**
+   * Blocks until the caches are filled.
+   *
    * @param guards are told of evictions, for which the same server has a second webhook
    */
-  PodPlacement(
+  public PodPlacement(
       KubernetesClient client,
       String namespace,
       CertificateAuthority authority,

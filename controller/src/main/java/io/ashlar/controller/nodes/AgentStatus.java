@@ -52,7 +52,7 @@ final class AgentStatus {
           case ABORTED, DEADLINE_EXCEEDED -> RefusedException.Kind.IN_PROGRESS;
           case UNAVAILABLE, CANCELLED -> RefusedException.Kind.UNREACHABLE;
           case UNIMPLEMENTED -> {
-            reason = "it runs an older release or with --plain-text; run 'ashlar disk' on the node";
+            reason = "it runs with --plain-text; run 'ashlar disk' on the node";
             yield RefusedException.Kind.WRONG_STATE;
           }
           default -> RefusedException.Kind.WRONG_STATE;

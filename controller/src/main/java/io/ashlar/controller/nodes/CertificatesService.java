@@ -6,7 +6,6 @@ import io.ashlar.control.v1.IssueRequest;
 import io.ashlar.controller.internal.trust.ClusterTrust;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
-import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.grpc.PeerCheck;
 import io.ashlar.tls.Pem;
 import io.grpc.stub.StreamObserver;
@@ -15,9 +14,7 @@ import java.security.KeyFactory;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.spec.X509EncodedKeySpec;
-import java.time.Instant;
 import java.util.List;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,11 +25,6 @@ public final class CertificatesService extends CertificatesGrpc.CertificatesImpl
   private static final int TOKEN_CHARACTERS_MAX = 16 << 10;
 
   private final ClusterTrust trust;
-
-  public CertificatesService(
-      CertificateAuthority authority, NodeTokens tokens, Supplier<Instant> now) {
-    this(ClusterTrust.fixed(new Trust(authority, tokens), now));
-  }
 
   public CertificatesService(ClusterTrust trust) {
     this.trust = trust;

@@ -41,17 +41,6 @@ public final class ClusterIdentity {
   }
 
   /**
-   * Up to 0.5.0, a daemon does not name the cluster that it joined until it restarts. Its open pool
-   * shows that it has one.
-   */
-  static boolean hidesCluster(RegisterRequest request) {
-    return request.getClusterId().isEmpty()
-        && request.getDiskClusterId().isEmpty()
-        && request.getFeatureLevel() <= 5
-        && request.getPoolsList().stream().anyMatch(it -> it.getTotalBytes() > 0);
-  }
-
-  /**
    * The cluster that a node is taken into; blocks.
    *
    * @throws RefusedException CONFLICT if its state directory is of another one: its replicas would
@@ -62,7 +51,7 @@ public final class ClusterIdentity {
     String ofDisks = request.getDiskClusterId();
     String proposed = known.isEmpty() && ofDisks.matches("[0-9a-f]{16}") ? ofDisks : known;
     Named named = records.get(KEY).orElseThrow().value();
-    if (!named.settled() && !hidesCluster(request)) {
+    if (!named.settled()) {
       named = records.update(KEY, now -> now.joinedBy(proposed)).orElseThrow().value();
     }
     settledId = named.settled() ? named.id() : "";

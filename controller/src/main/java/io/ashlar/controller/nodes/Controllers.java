@@ -43,10 +43,6 @@ public final class Controllers implements AutoCloseable {
     this.addresses = List.of(self.address());
   }
 
-  public Controllers start() {
-    return start(Platform.SYSTEM);
-  }
-
   public Controllers start(Platform platform) {
     timer = Optional.of(new Periodic(platform));
     timer.get().every(BEAT, "presence", this::beat);

@@ -18,11 +18,6 @@ public final class Fanout {
     void run(T target) throws AgentException;
   }
 
-  /** What each target's call came to: empty if it was done. */
-  public static <T> Map<T, Optional<AgentException>> toAll(List<T> targets, Call<T> call) {
-    return toAll(Platform.SYSTEM, targets, call);
-  }
-
   /** The outcome of each target's call, in the order of the targets: empty if it succeeded. */
   public static <T> Map<T, Optional<AgentException>> toAll(
       Platform platform, List<T> targets, Call<T> call) {

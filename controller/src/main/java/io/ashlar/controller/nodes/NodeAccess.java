@@ -4,7 +4,6 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records;
 import io.ashlar.grpc.PeerCheck;
 import io.ashlar.model.Member;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.VolumeNodes;
 import io.ashlar.tls.TlsNames;
 import java.util.Set;
@@ -20,13 +19,12 @@ final class NodeAccess {
 
   /** In the call's thread. */
   static boolean allows(Records<VolumeRecord> volumes, VolumeRecord record) {
-    // The level comes last: until it is reached, asking for it reads the store.
-    return PeerCheck.caller().filter(names(record)::contains).isPresent() || !isEnforced(volumes);
+    return PeerCheck.caller().filter(names(record)::contains).isPresent() || !isEnforced();
   }
 
   /** In the call's thread. */
-  static boolean isEnforced(Records<VolumeRecord> volumes) {
-    return PeerCheck.caller().isPresent() && volumes.allows(Feature.VOLUME_ACCESS);
+  static boolean isEnforced() {
+    return PeerCheck.caller().isPresent();
   }
 
   /** The certificate names of the volume's nodes, and of one that is getting a replica. */

@@ -25,10 +25,8 @@ import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,13 +104,6 @@ public final class NodeDirectory implements NodeLiveness {
 
   /** What is known of a node, and when it last spoke. */
   private record Heard(NodeRecord node, long atNanos) {}
-
-  /**
-   * @param silence after which a node counts as unreachable
-   */
-  public NodeDirectory(Records<NodeRecord> records, Clock clock, Duration silence) {
-    this(records, clock, silence, ChronoUnit.FOREVER.getDuration(), Optional.empty());
-  }
 
   /**
    * @param replaceGrace after which an unreachable node counts as abandoned
@@ -207,13 +198,7 @@ public final class NodeDirectory implements NodeLiveness {
     try {
       return records
           .create(key, node)
-          .or(
-              () ->
-                  records.update(
-                      key,
-                      old ->
-                          Registrations.again(
-                              old, node, () -> records.allows(Feature.NODE_IDENTITY))))
+          .or(() -> records.update(key, old -> Registrations.again(old, node)))
           .map(Versioned::value)
           .orElse(node);
     } catch (UnreadableRecordException unreadable) {
@@ -598,8 +583,8 @@ public final class NodeDirectory implements NodeLiveness {
     return Optional.ofNullable(clusters.get(id));
   }
 
-  void noteCluster(NodeId id, Optional<String> cluster) {
-    clusters.compute(id, (_, _) -> cluster.orElse(null));
+  void noteCluster(NodeId id, String cluster) {
+    clusters.put(id, cluster);
   }
 
   /** Which pools are in claims. */

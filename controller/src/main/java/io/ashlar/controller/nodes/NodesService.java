@@ -25,7 +25,6 @@ import io.ashlar.controller.store.StoreClock;
 import io.ashlar.controller.upgrade.FeatureGate;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.StartRules;
 import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
@@ -54,24 +53,6 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
   private final Optional<FeatureGate> features;
   private final Function<NodeId, Optional<String>> notReadyReason;
   private final Function<String, Optional<VolumeRecord>> volumes;
-
-  /**
-   * @param controllers where all of them listen; empty if there is only this one
-   */
-  public NodesService(
-      NodeDirectory nodes,
-      StoreClock clock,
-      ClusterIdentity cluster,
-      Supplier<List<String>> controllers) {
-    this(
-        nodes,
-        clock,
-        cluster,
-        controllers,
-        Optional.empty(),
-        _ -> Optional.empty(),
-        _ -> Optional.empty());
-  }
 
   /**
    * @param features empty to stay at the first feature level
@@ -117,7 +98,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     }
     NodeRecord node = ControlMapping.node(request);
     RegisterReply.Builder reply = RegisterReply.newBuilder().setClusterId(clusterId);
-    features.ifPresent(it -> reply.setNewDiskLevel(Math.max(it.level(), it.pendingInitialLevel())));
+
     if (request.getAwaitsClaimedPool()) {
       nodes.claims().inheritedBy(node.id()).ifPresent(reply::setClaimedPool);
     }
@@ -143,9 +124,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
       throw refused;
     }
     nodes.refusals().registered(node.id(), node.stateDirId(), node.instance());
-    nodes.noteCluster(
-        node.id(),
-        ClusterIdentity.hidesCluster(request) ? Optional.empty() : Optional.of(clusterId));
+    nodes.noteCluster(node.id(), clusterId);
   }
 
   private void noteRefusal(RegisterRequest request, Source source, String reason) {
@@ -231,17 +210,11 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
             .setStoreUnavailable(!storeResponds.getAsBoolean())
             .addAllFillingPools(nodes.poolNotices.filling(nodes::isReachable))
             .addAllControllers(controllers.get());
-    features.ifPresent(
-        gate ->
-            reply.setFeatureLevel(gate.level()).setInitialFeatureLevel(gate.pendingInitialLevel()));
+    features.ifPresent(gate -> reply.setFeatureLevel(gate.level()));
     if (known) {
       participant.accept(request, reply);
-      if (features.filter(gate -> !Feature.DECLARED_DISKS.enabledAt(gate.level())).isEmpty()) {
-        nodes.machine(caller).ifPresent(it -> reply.setDeclaredDisks(it.declaredDisks()));
-      }
-      if (features.filter(gate -> !Feature.PLATFORM_NOTICES.enabledAt(gate.level())).isEmpty()) {
-        addNotices(caller, request.getDisks(), reply);
-      }
+      nodes.machine(caller).ifPresent(it -> reply.setDeclaredDisks(it.declaredDisks()));
+      addNotices(caller, request.getDisks(), reply);
     }
     notReadyReason.apply(caller).ifPresent(reply::setNotReadyReason);
     for (String id : request.getClaimsWantedList()) {
@@ -260,7 +233,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
   }
 
   private void reportFlushes(NodeId caller, HeartbeatRequest request) {
-    if (features.isEmpty() || !Feature.DURABILITY.enabledAt(features.get().level())) {
+    if (features.isEmpty()) {
       return;
     }
     for (Map.Entry<String, Long> flushed : request.getFlushedMap().entrySet()) {
@@ -308,10 +281,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     return VolumeKeys.ofId(volumeId)
         .flatMap(volumes)
         .filter(record -> record.id().value().equals(volumeId))
-        .filter(
-            record ->
-                features.filter(gate -> Feature.VOLUME_ACCESS.enabledAt(gate.level())).isEmpty()
-                    || NodeAccess.names(record).contains(TlsNames.node(caller.value())))
+        .filter(record -> NodeAccess.names(record).contains(TlsNames.node(caller.value())))
         .flatMap(record -> record.spec().claim())
         .map(it -> ClaimName.newBuilder().setNamespace(it.namespace()).setName(it.name()).build());
   }

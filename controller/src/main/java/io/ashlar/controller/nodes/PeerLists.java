@@ -32,7 +32,7 @@ final class PeerLists {
   /** In the call's thread. */
   VolumePeers respond(ListPeersRequest request) {
     VolumePeers.Builder response = VolumePeers.newBuilder();
-    if (!NodeAccess.isEnforced(volumes)) {
+    if (!NodeAccess.isEnforced()) {
       return response.build();
     }
     int storeReads = 0;

@@ -10,7 +10,6 @@ import io.ashlar.model.internal.StartRules.Outcome;
 import io.ashlar.model.internal.StartRules.Row;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /** Applies {@link StartRules} to a registration and the node's record. Pure. */
 final class Registrations {
@@ -48,10 +47,9 @@ final class Registrations {
   /**
    * The record after a further registration.
    *
-   * @param keepsHistory whether the feature level allows to record a suspect start
    * @throws RefusedException during an adoption of the node's disks
    */
-  static NodeRecord again(NodeRecord old, NodeRecord node, BooleanSupplier keepsHistory) {
+  static NodeRecord again(NodeRecord old, NodeRecord node) {
     RecordedDisks disks = RecordedDisks.of(old);
     long reporter = disks.instance();
     // Only the process that reported other disks is known not to have the adopted ones.
@@ -72,8 +70,7 @@ final class Registrations {
     }
     if (row.outcome() == Outcome.JOINS_SUSPECT
         && !disks.disks().isEmpty()
-        && disks.suspectStart().isEmpty()
-        && keepsHistory.getAsBoolean()) {
+        && disks.suspectStart().isEmpty()) {
       disks = disks.withSuspectStart(Optional.of(row.name()));
     }
     // Another state directory is another machine, which inherits no cordon or drain.

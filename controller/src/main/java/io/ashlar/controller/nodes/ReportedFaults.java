@@ -65,10 +65,6 @@ public final class ReportedFaults {
     return byNode.getOrDefault(node, Map.of());
   }
 
-  public boolean hasAny(NodeId node) {
-    return byNode.containsKey(node);
-  }
-
   /** The ids of the volumes that have a dead mount on a node. */
   public Set<String> deadMounts(NodeId node) {
     return byNode.getOrDefault(node, Map.of()).entrySet().stream()

@@ -34,7 +34,6 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.model.internal.VolumeNodes;
 import io.ashlar.tls.TlsNames;
@@ -59,10 +58,6 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   private final NodeDirectory nodes;
   private final StoreClock clock;
   private final Optional<ClusterKey> clusterKey;
-
-  public VolumesService(Records<VolumeRecord> volumes, NodeDirectory nodes, StoreClock clock) {
-    this(volumes, nodes, clock, Optional.empty());
-  }
 
   public VolumesService(
       Records<VolumeRecord> volumes,
@@ -120,9 +115,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
             });
     long now = nodes.time().epochMillis();
     VolumeRecord changed = SnapshotChanges.recorded(record, next, now).withoutDrained();
-    if (volumes.allows(Feature.EVICTION_TIMES)) {
-      changed = EvictionTime.recorded(record.membership(), changed, now);
-    }
+    changed = EvictionTime.recorded(record.membership(), changed, now);
     Optional<Versioned<VolumeRecord>> swapped = volumes.swap(current, changed);
     if (swapped.isPresent()) {
       logChange(record, next, caller);
@@ -384,10 +377,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
 
   private VolumeView view(Versioned<VolumeRecord> volume) {
     RecordValidation.require(volume.value());
-    VolumeRecord known =
-        volumes.allows(Feature.DURABILITY)
-            ? nodes.observations().flushes().applyTo(volume.value())
-            : volume.value();
+    VolumeRecord known = nodes.observations().flushes().applyTo(volume.value());
     VolumeView view =
         ControlMapping.volume(
             new Versioned<>(volume.key(), known, revision(volume)), this::replicationAddress);
@@ -399,14 +389,11 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     if (readAhead != null) {
       view = view.toBuilder().setReadAheadBytes(Integer.parseInt(readAhead)).build();
     }
-    if (volumes.allows(Feature.LINK_REPORTS)) {
-      view =
-          view.toBuilder()
-              .setAdvice(
-                  AdviceMapping.message(new CoordinatorAdvisor(nodes).advise(volume.value())))
-              .build();
-    }
-    return volumes.allows(Feature.READ_ROUTING) ? withReadRouting(view, volume.value()) : view;
+    view =
+        view.toBuilder()
+            .setAdvice(AdviceMapping.message(new CoordinatorAdvisor(nodes).advise(volume.value())))
+            .build();
+    return withReadRouting(view, volume.value());
   }
 
   private VolumeView withReadRouting(VolumeView view, VolumeRecord volume) {

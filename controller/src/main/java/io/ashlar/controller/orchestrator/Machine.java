@@ -26,14 +26,4 @@ public record Machine(
   public Machine {
     labels = Map.copyOf(labels);
   }
-
-  /** With no declared disks. */
-  public Machine(
-      boolean ready,
-      boolean cordoned,
-      boolean drainProtected,
-      boolean quarantined,
-      Map<String, String> labels) {
-    this(ready, cordoned, drainProtected, quarantined, labels, "");
-  }
 }

@@ -13,8 +13,7 @@ import java.util.Optional;
  * @param copies number of those
  * @param queuedBytes what rebuilds and moves under way have yet to copy to it
  */
-public record Candidate(
-    NodeStatus node, long provisionedBytes, int copies, long queuedBytes) {
+public record Candidate(NodeStatus node, long provisionedBytes, int copies, long queuedBytes) {
   public Candidate(NodeStatus node, long provisionedBytes, int copies) {
     this(node, provisionedBytes, copies, 0);
   }

@@ -140,21 +140,6 @@ public final class MovePlanner {
     return nodes.containsKey(node) && stableFor.apply(node).compareTo(reason.delay()) >= 0;
   }
 
-  /** Assumes that the replica is as large as the volume, or as all data in its pool. */
-  public Optional<Move> plan(VolumeRecord volume, Reason reason) {
-    return plan(
-        volume,
-        reason,
-        from ->
-            Optional.of(
-                from.pool()
-                    .map(
-                        pool ->
-                            Math.min(
-                                volume.spec().sizeBytes(), pool.totalBytes() - pool.freeBytes()))
-                    .orElse(volume.spec().sizeBytes())));
-  }
-
   /** For a replica that takes this much space on any node. */
   public Optional<Move> plan(VolumeRecord volume, Reason reason, long replicaBytes) {
     return plan(volume, reason, _ -> Optional.of(replicaBytes));

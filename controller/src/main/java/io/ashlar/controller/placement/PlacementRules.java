@@ -9,7 +9,6 @@ import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.model.LabelSelector;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.DiskClass;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,14 +26,6 @@ public record PlacementRules(
     List<Map<String, String>> allowedTopologies,
     String diskClass) {
   public static final PlacementRules DEFAULT = of(Map.of(), List.of());
-
-  /** For the default disk class. */
-  public PlacementRules(
-      Optional<String> topologyKey,
-      LabelSelector selector,
-      List<Map<String, String>> allowedTopologies) {
-    this(topologyKey, selector, allowedTopologies, DiskClass.DEFAULT);
-  }
 
   public PlacementRules inClass(String other) {
     return new PlacementRules(topologyKey, selector, allowedTopologies, other);

@@ -2,7 +2,6 @@ package io.ashlar.controller.reconcile;
 
 import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.internal.ports.Platform;
-import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.Fanout;
@@ -25,7 +24,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The dependencies that reconcilers and request handlers share. Immutable and thread-safe. */
 public record Cluster(
@@ -38,28 +36,6 @@ public record Cluster(
     Rng rng,
     SpaceAdmission space,
     Platform platform) {
-
-  /** With a space ledger of its own, on the system's clock. */
-  public Cluster(
-      Records<VolumeRecord> volumes,
-      Records<Grave> graves,
-      StoreClock clock,
-      NodeDirectory nodes,
-      NodeAgents agents,
-      Placement placement,
-      Rng rng) {
-    this(
-        volumes,
-        graves,
-        clock,
-        nodes,
-        agents,
-        placement,
-        rng,
-        new SpaceAdmission(
-            volumes, nodes, placement, ReplicaSizes.observedBy(nodes), Platform.SYSTEM),
-        Platform.SYSTEM);
-  }
 
   /**
    * Whether the record is verified: as far as the nodes know, the metadata store has not been
@@ -86,11 +62,6 @@ public record Cluster(
   /** See {@link CloneSources#isNeeded}. Also counts clones that have lost their records. */
   public boolean isNeeded(VolumeRecord volume, int snapshot) {
     return cloneSources().isNeeded(volume, snapshot) || UnrecordedReplicas.mayRead(this, volume);
-  }
-
-  /** See {@link CloneSources#madeFrom}. */
-  public Stream<VolumeRecord> madeFrom(VolumeId volume, int snapshot) {
-    return cloneSources().madeFrom(volume, snapshot);
   }
 
   public VolumeHealthView health() {

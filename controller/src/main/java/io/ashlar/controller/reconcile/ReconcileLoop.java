@@ -53,10 +53,6 @@ public final class ReconcileLoop implements AutoCloseable {
     }
   }
 
-  public ReconcileLoop(String name, Function<String, Step> work) {
-    this(name, work, Platform.SYSTEM);
-  }
-
   public ReconcileLoop(String name, Function<String, Step> work, Platform platform) {
     this.name = name;
     this.work = work;

@@ -12,8 +12,6 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.internal.StandbyCoordinator;
 import io.ashlar.controller.state.internal.RecoveredIntent;
-import io.ashlar.controller.state.internal.RollbackJob;
-import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.internal.ChangeFeed;
 import io.ashlar.model.Member;
@@ -27,7 +25,6 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -184,23 +181,14 @@ public final class RecordRecovery {
       VolumeRecord next =
           RecoveredIntent.of(
               old, newer.get(), known, copies, era, cluster.platform().epochMillis());
-      // A store from before an upgrade is at a lower feature level again.
+      // A store from before an upgrade can be at a lower feature level.
       if (cluster.volumes().allowsLevel(CODEC.requiredLevel(next))) {
         return next;
-      }
-      VolumeRecord plain =
-          RollbackJob.released(next)
-              .withHistory(VolumeHistory.NONE)
-              .withRollbackJob(Optional.empty());
-      if (cluster.volumes().allowsLevel(CODEC.requiredLevel(plain))) {
-        return plain;
       }
     }
     VolumeRecord next =
         RecordRecovered.of(old, known, copies, era, cluster.platform().epochMillis());
-    return cluster.volumes().allows(Feature.RECOVERED_ROLLBACKS)
-        ? RecoveredRollback.carriedOver(old, next)
-        : next;
+    return RecoveredRollback.carriedOver(old, next);
   }
 
   /** Whether a complete replica is available for promotion. */

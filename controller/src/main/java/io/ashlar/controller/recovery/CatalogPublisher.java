@@ -12,7 +12,6 @@ import io.ashlar.controller.store.internal.ChangeFeed;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +56,7 @@ public final class CatalogPublisher {
   }
 
   public void step() {
-    if (!cluster.volumes().allows(Feature.RECOVERY_CATALOG) || !cluster.nodes().haveSpoken()) {
+    if (!cluster.nodes().haveSpoken()) {
       return;
     }
     noteChanges();
@@ -83,9 +82,7 @@ public final class CatalogPublisher {
    * Any thread.
    */
   public static void publishNow(Cluster cluster, Versioned<VolumeRecord> volume) {
-    if (cluster.volumes().allows(Feature.RECOVERY_CATALOG)) {
-      var _ = send(cluster, volume);
-    }
+    var _ = send(cluster, volume);
   }
 
   /**

@@ -4,7 +4,6 @@ import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
-import io.ashlar.model.internal.Feature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +57,6 @@ record SavedRecord(VolumeRecord record, long revision) {
   }
 
   int requiredLevel() {
-    return Math.max(
-        CODEC.requiredLevel(record),
-        record.membership().rollback() == 0 ? 1 : Feature.RECOVERED_ROLLBACKS.level());
+    return CODEC.requiredLevel(record);
   }
 }

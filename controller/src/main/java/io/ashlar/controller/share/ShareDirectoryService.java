@@ -13,7 +13,6 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.grpc.PeerCheck;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.VolumeNodes;
 import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
@@ -53,13 +52,12 @@ public final class ShareDirectoryService extends ShareDirectoryGrpc.ShareDirecto
   /** Whether the calling node stores, serves or mounts it. Others learn only that they do not. */
   private boolean isCallers(VolumeRecord record) {
     return PeerCheck.caller()
-            .map(
-                caller ->
-                    Stream.concat(
-                            VolumeNodes.of(record.membership()).stream(),
-                            Share.of(record).clients().stream().map(Publication::node))
-                        .anyMatch(it -> TlsNames.node(it.value()).equals(caller)))
-            .orElse(true)
-        || !cluster.volumes().allows(Feature.VOLUME_ACCESS);
+        .map(
+            caller ->
+                Stream.concat(
+                        VolumeNodes.of(record.membership()).stream(),
+                        Share.of(record).clients().stream().map(Publication::node))
+                    .anyMatch(it -> TlsNames.node(it.value()).equals(caller)))
+        .orElse(true);
   }
 }

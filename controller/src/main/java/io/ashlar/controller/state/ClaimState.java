@@ -3,25 +3,23 @@ package io.ashlar.controller.state;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Feature;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 
 /**
  * A PersistentVolumeClaim and those of its labels that are volume parameters, as the user wrote
  * them.
  *
- * @param metadata empty until the feature level allows it
+ * @param metadata empty in a record that is older than this field
  * @param namespaceUid only in a record, and from a few seconds after its binding
  */
 public record ClaimState(
     @StoredAs("namespace") String namespace,
     @StoredAs("name") String name,
     @StoredAs("labels") Map<String, String> labels,
-    @StoredAs(value = "metadata", since = 4) Optional<ClaimMetadata> metadata,
+    @StoredAs(value = "metadata", omitEmpty = true) Optional<ClaimMetadata> metadata,
     @StoredAs(value = "namespaceUid", since = 9) Optional<String> namespaceUid) {
   public ClaimState {
     namespaceUid = Objects.requireNonNullElse(namespaceUid, Optional.empty());
@@ -46,13 +44,6 @@ public record ClaimState(
 
   public ClaimState inNamespace(Optional<String> uid) {
     return new ClaimState(namespace, name, labels, metadata, uid);
-  }
-
-  /** Without what the cluster's feature level does not allow in a record. */
-  public ClaimState storable(IntPredicate levelReached) {
-    return metadata.isEmpty() || levelReached.test(Feature.CLAIM_METADATA.level())
-        ? this
-        : withMetadata(Optional.empty());
   }
 
   /** {@code namespace/name}. */

@@ -28,7 +28,7 @@ public record ContentSource(
     @StoredAs("direct") Boolean direct,
     @StoredAs("needed") Boolean needed,
     @StoredAs("version") Long version,
-    @StoredAs(value = "link", since = 4) Optional<SourceLink> link) {
+    @StoredAs(value = "link", omitEmpty = true) Optional<SourceLink> link) {
   /**
    * Blocks of versions up to this epoch, and above that of the origin before, were written to it.
    */

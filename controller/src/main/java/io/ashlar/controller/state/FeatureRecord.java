@@ -1,18 +1,13 @@
 package io.ashlar.controller.state;
 
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.StoredAs;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * The cluster feature level, and the controllers' votes for a higher one. It is a record of its own
- * because the first release rejects unknown fields in the records that it reads.
- */
+/** The cluster feature level, and the controllers' votes for a higher one. */
 public record FeatureRecord(@StoredAs("level") int level, @StoredAs("votes") List<Vote> votes) {
-  public static final FeatureRecord INITIAL = new FeatureRecord(FeatureLevel.FIRST, List.of());
 
   /**
    * The highest level that a controller accepts.

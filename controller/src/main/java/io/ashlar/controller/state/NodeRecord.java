@@ -32,8 +32,8 @@ public record NodeRecord(
     @StoredAs("maxVolumes") int maxVolumes,
     @StoredAs("version") String version,
     @StoredAs("scheduling") Scheduling scheduling,
-    @StoredAs(value = "disks", since = 5) Optional<RecordedDisks> disks,
-    @StoredAs(value = "flushes", since = 6) List<FlushMark> flushes) {
+    @StoredAs(value = "disks", omitEmpty = true) Optional<RecordedDisks> disks,
+    @StoredAs(value = "flushes", omitEmpty = true) List<FlushMark> flushes) {
 
   public NodeRecord {
     scheduling = Objects.requireNonNullElse(scheduling, Scheduling.ACTIVE); // older ones lack it

@@ -18,7 +18,7 @@ public record Operations(
     @StoredAs("fencing") Optional<Fencing> fencing,
     @StoredAs("adding") Optional<Adding> adding,
     @StoredAs("expanding") Optional<Expanding> expanding,
-    @StoredAs(value = "moving", since = 2) Optional<Moving> moving) {
+    @StoredAs(value = "moving", omitEmpty = true) Optional<Moving> moving) {
 
   public static final Operations NONE =
       new Operations(
@@ -40,10 +40,7 @@ public record Operations(
 
   /** Replica {@code from} is healthy, and leaves once replica {@code to} is in sync. */
   public record Moving(
-      @StoredAs("from") long from, @StoredAs(value = "to", identity = true) long to) {
-    /** The feature level that moves need. */
-    public static final int LEVEL = 2;
-  }
+      @StoredAs("from") long from, @StoredAs(value = "to", identity = true) long to) {}
 
   /** Replicas are being made on the members. {@code excluded}: nodes that could not. */
   public record Creating(@StoredAs("excluded") List<NodeId> excluded) {

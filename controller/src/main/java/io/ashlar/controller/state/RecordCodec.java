@@ -17,13 +17,11 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /** Records as JSON, under their pinned names. Unknown fields are preserved on rewrite. */
@@ -97,10 +95,9 @@ public final class RecordCodec<T> {
   }
 
   /** The form in which the metadata store keeps the record's text. {@link #decode} reads both. */
-  public String packed(T record, String text, IntPredicate levelReached) {
+  public String packed(T record, String text) {
     return record instanceof VolumeRecord volume
             && volume.snapshots().all().size() >= PackedSnapshots.ROWS_MIN
-            && levelReached.test(Feature.PACKED_SNAPSHOTS.level())
         ? PackedSnapshots.pack(text)
         : text;
   }
@@ -116,15 +113,12 @@ public final class RecordCodec<T> {
 
   /** The lowest cluster feature level at which this record may be written. */
   public int requiredLevel(T record) {
-    int[] level = {FeatureLevel.FIRST};
+    int[] level = {FeatureLevel.MINIMUM};
     StoredField.walk(
         record,
         (field, value) -> {
           if (field.since() > level[0] && !isEmpty(value)) {
             level[0] = field.since();
-          }
-          if (value instanceof VolumeSpec spec) {
-            level[0] = Math.max(level[0], spec.settingsLevel());
           }
         });
     return level[0];

@@ -10,8 +10,6 @@ import java.util.Optional;
  * mix of old and new blocks. So the volume cannot be attached until an operator decides. Pure.
  */
 public final class RecoveredRollback {
-  /** The feature level at which the doubt can be stored. */
-  public static final int LEVEL = 2;
 
   private RecoveredRollback() {}
 
@@ -55,23 +53,8 @@ public final class RecoveredRollback {
     }
     return Optional.of(
         ("its metadata was recovered with a pending rollback, which may have ended since. To roll"
-             + " back, run 'ashlar volume rollback %1$s %2$s'. If the rollback had finished or was"
-             + " cancelled, run 'ashlar volume cancel-rollback %1$s --force'")
+                + " back, run 'ashlar volume rollback %1$s %2$s'. If the rollback had finished or was"
+                + " cancelled, run 'ashlar volume cancel-rollback %1$s --force'")
             .formatted(record.id(), SnapshotIds.of(record.id(), record.membership().rollback())));
-  }
-
-  /**
-   * @deprecated services check the table of exclusions
-   */
-  @Deprecated
-  public static void requireDecided(VolumeRecord record) {
-    Optional<String> reason = obstacle(record);
-    if (reason.isPresent()) {
-      throw new RefusedException(
-          RefusedException.Kind.WRONG_STATE,
-          "volume %s cannot be used: %s",
-          record.spec().name(),
-          reason.get());
-    }
   }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.controller.state;
 
-
 /**
  * An expected refusal on its way to the caller of the controller: what failed, why, what to do,
  * with the ids. The kinds are ours; only the status mapper knows how each is said in gRPC.

@@ -18,8 +18,6 @@ public record Share(
     @StoredAs("clients") List<Publication> clients,
     @StoredAs("address") String address,
     @StoredAs("moving") boolean moving) {
-  /** The feature level that shared volumes need. */
-  public static final int LEVEL = 2;
 
   public static final Share UNUSED = new Share(List.of(), "", false);
 

@@ -25,10 +25,8 @@ public record SnapshotBook(
     @StoredAs("all") List<VolumeSnapshot> all,
     @StoredAs("sourceDeleted") boolean sourceDeleted,
     @StoredAs("deletionUntold") boolean deletionUntold,
-    @StoredAs(value = "rollbackInDoubt", since = 2) Optional<Boolean> rollbackInDoubt,
-    @StoredAs(value = "bookmarks", since = 3) List<Snapshot> bookmarks) {
-  /** The feature level at which bookmarks can be stored. */
-  public static final int BOOKMARKS_LEVEL = 3;
+    @StoredAs(value = "rollbackInDoubt", omitEmpty = true) Optional<Boolean> rollbackInDoubt,
+    @StoredAs(value = "bookmarks", omitEmpty = true) List<Snapshot> bookmarks) {
 
   private static final int BOOKMARKS_MAX = 64;
 

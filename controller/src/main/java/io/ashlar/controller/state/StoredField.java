@@ -41,7 +41,7 @@ record StoredField(String name, boolean identity, int since, Class<?> type, Meth
     accessor.setAccessible(true);
     StoredAs stored = component.getAnnotation(StoredAs.class);
     return stored == null
-        ? new StoredField(component.getName(), false, FeatureLevel.FIRST, type, accessor)
+        ? new StoredField(component.getName(), false, FeatureLevel.MINIMUM, type, accessor)
         : new StoredField(stored.value(), stored.identity(), stored.since(), type, accessor);
   }
 

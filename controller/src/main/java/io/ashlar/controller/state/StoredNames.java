@@ -26,7 +26,7 @@ final class StoredNames extends JacksonAnnotationIntrospector {
   public JsonInclude.Value findPropertyInclusion(Annotated member) {
     StoredAs stored = member.getAnnotation(StoredAs.class);
     JsonInclude.Value usual = super.findPropertyInclusion(member);
-    return stored != null && stored.since() > FeatureLevel.FIRST
+    return stored != null && (stored.omitEmpty() || stored.since() > FeatureLevel.MINIMUM)
         ? usual.withValueInclusion(JsonInclude.Include.NON_EMPTY)
         : usual;
   }

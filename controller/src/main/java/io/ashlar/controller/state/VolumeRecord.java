@@ -65,16 +65,16 @@ public record VolumeRecord(
     @StoredAs("snapshots") SnapshotBook snapshots,
     @StoredAs("source") Optional<ContentSource> source,
     @StoredAs("era") Integer era,
-    @StoredAs(value = "share", since = 2) Optional<Share> share,
-    @StoredAs(value = "loss", since = 3) Optional<DataLoss> loss,
-    @StoredAs(value = "trash", since = 3) Optional<TrashEntry> trash,
-    @StoredAs(value = "rewind", since = 3) Optional<Rewind> rewind,
-    @StoredAs(value = "history", since = 4) Optional<VolumeHistory> history,
-    @StoredAs(value = "rollbackJob", since = 4) Optional<RollbackJob> rollbackJob,
-    @StoredAs(value = "replacement", since = 4) Optional<Replacement> replacement,
-    @StoredAs(value = "comparison", since = 6) Optional<Comparison> comparison,
-    @StoredAs(value = "repair", since = 7) Optional<FileSystemRepair> repair,
-    @StoredAs(value = "evictions", since = 8) List<EvictionTime> evictions)
+    @StoredAs(value = "share", omitEmpty = true) Optional<Share> share,
+    @StoredAs(value = "loss", omitEmpty = true) Optional<DataLoss> loss,
+    @StoredAs(value = "trash", omitEmpty = true) Optional<TrashEntry> trash,
+    @StoredAs(value = "rewind", omitEmpty = true) Optional<Rewind> rewind,
+    @StoredAs(value = "history", omitEmpty = true) Optional<VolumeHistory> history,
+    @StoredAs(value = "rollbackJob", omitEmpty = true) Optional<RollbackJob> rollbackJob,
+    @StoredAs(value = "replacement", omitEmpty = true) Optional<Replacement> replacement,
+    @StoredAs(value = "comparison", omitEmpty = true) Optional<Comparison> comparison,
+    @StoredAs(value = "repair", omitEmpty = true) Optional<FileSystemRepair> repair,
+    @StoredAs(value = "evictions", omitEmpty = true) List<EvictionTime> evictions)
     implements Indexed {
 
   public VolumeRecord {
@@ -636,14 +636,6 @@ public record VolumeRecord(
   /** All copies have everything that it was made from. */
   public VolumeRecord takenOver() {
     return with(copy -> copy.source = source.map(ContentSource::takenOver));
-  }
-
-  /**
-   * Another copy is the volume from now on; a fence that nobody could promise is over. A snapshot
-   * that it lacks is gone, and not one that has yet to be taken.
-   */
-  public VolumeRecord promoted(long replica) {
-    return promoted(replica, List.of());
   }
 
   /** See {@link MembershipRules#promoted(Membership, long, List)}. */

@@ -28,7 +28,7 @@ public record VolumeSnapshot(
     @StoredAs("coordinator") long coordinator,
     @StoredAs("hidden") Boolean hidden,
     @StoredAs("group") String group,
-    @StoredAs(value = "requestedBytes", since = 2) Optional<Long> requestedBytes) {
+    @StoredAs(value = "requestedBytes", omitEmpty = true) Optional<Long> requestedBytes) {
   public VolumeSnapshot {
     hidden = Objects.requireNonNullElse(hidden, false); // older records have neither
     group = Objects.requireNonNullElse(group, "");

@@ -4,10 +4,8 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,13 +40,12 @@ public record VolumeSpec(
     @StoredAs("parameters") SortedMap<String, String> parameters,
     @StoredAs("labels") SortedMap<String, String> labels,
     @StoredAs("uses") List<VolumeUse> uses,
-    @StoredAs(value = "settings", since = 2) Map<String, String> settings,
-    @StoredAs(value = "allowedTopologies", since = 2) List<Map<String, String>> allowedTopologies,
-    @StoredAs(value = "claim", since = 2) Optional<ClaimState> claim,
-    @StoredAs(value = "requestedBytes", since = 2) Optional<Long> requestedBytes,
-    @StoredAs(value = "restore", since = 2) Optional<Restore> restore) {
-  /** The feature level that settings, allowed topologies and the claim need. */
-  public static final int SETTINGS_LEVEL = 2;
+    @StoredAs(value = "settings", omitEmpty = true) Map<String, String> settings,
+    @StoredAs(value = "allowedTopologies", omitEmpty = true)
+        List<Map<String, String>> allowedTopologies,
+    @StoredAs(value = "claim", omitEmpty = true) Optional<ClaimState> claim,
+    @StoredAs(value = "requestedBytes", omitEmpty = true) Optional<Long> requestedBytes,
+    @StoredAs(value = "restore", omitEmpty = true) Optional<Restore> restore) {
 
   public VolumeSpec {
     compression = Objects.requireNonNullElse(compression, Compression.NONE);
@@ -60,30 +57,6 @@ public record VolumeSpec(
     claim = Objects.requireNonNullElse(claim, Optional.empty());
     requestedBytes = Objects.requireNonNullElse(requestedBytes, Optional.empty());
     restore = Objects.requireNonNullElse(restore, Optional.empty());
-  }
-
-  /** With default placement and no claim. */
-  public VolumeSpec(
-      String name,
-      long sizeBytes,
-      int replicas,
-      FailureMode failureMode,
-      Compression compression,
-      SortedMap<String, String> parameters,
-      SortedMap<String, String> labels,
-      List<VolumeUse> uses) {
-    this(
-        name,
-        sizeBytes,
-        replicas,
-        failureMode,
-        compression,
-        parameters,
-        labels,
-        uses,
-        Map.of(),
-        List.of(),
-        Optional.empty());
   }
 
   /** With the size that was requested. */
@@ -252,26 +225,6 @@ public record VolumeSpec(
         Optional.of(next.inNamespace(uid)),
         requestedBytes,
         restore);
-  }
-
-  /** The feature level that the keys of its settings need. */
-  int settingsLevel() {
-    if (settings.containsKey(VolumeParameter.READ_AHEAD.key())) {
-      return Feature.READ_AHEAD_PARAMETER.level();
-    }
-    if (settings.containsKey(VolumeParameter.MEMBER_GROUP.key())
-        || settings.containsKey(VolumeParameter.STAY_ON_DRAIN.key())) {
-      return Feature.MEMBER_PARAMETERS.level();
-    }
-    if (settings.containsKey(VolumeParameter.BYTES_PER_INODE.key())
-        || settings.containsKey(VolumeParameter.BACKUP_EXEMPT.key())) {
-      return Feature.INODE_AND_BACKUP_PARAMETERS.level();
-    }
-    boolean expands =
-        settings.keySet().stream().anyMatch(it -> it.startsWith(VolumeParameter.AUTO_EXPAND.key()));
-    return expands || settings.containsKey(VolumeParameter.LOCKED.key())
-        ? Feature.VOLUME_RULES.level()
-        : FeatureLevel.FIRST;
   }
 
   /** One message for each setting that has no effect. */

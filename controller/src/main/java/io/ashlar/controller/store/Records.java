@@ -3,8 +3,6 @@ package io.ashlar.controller.store;
 import com.google.common.hash.HashCode;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.RefusedException;
-import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.internal.Counters;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.ClusterStore.Entry;
 import io.ashlar.controller.store.ClusterStore.Subscription;
@@ -63,9 +61,9 @@ public final class Records<T> {
 
   private final Map<String, UnreadableRecord> unreadable = new ConcurrentSkipListMap<>();
 
-  /** For records that use no field above the first feature level. */
+  /** For records that use no field above the minimum feature level. */
   public Records(ClusterStore store, Collection collection, Class<T> type) {
-    this(store, collection, type, level -> level <= FeatureLevel.FIRST);
+    this(store, collection, type, level -> level <= FeatureLevel.MINIMUM);
   }
 
   /**
@@ -212,31 +210,28 @@ public final class Records<T> {
 
   /** Empty if the key is taken. */
   public Optional<Versioned<T>> create(String key, T value) {
-    requireLevel(Optional.empty(), value);
-    String text = codec.packed(value, codec.write(value), this::allowsLevel);
+    requireLevel(value);
+    String text = codec.packed(value, codec.write(value));
     return write(new Versioned<>(key, value, 0), text, () -> store.create(collection, key, text));
   }
 
   /** Empty if the record has changed or is gone. */
   public Optional<Versioned<T>> swap(Versioned<T> old, T next) {
-    requireLevel(Optional.of(old.value()), next);
+    requireLevel(next);
     Optional<String> merged = old.original().map(original -> codec.rewrite(original, next));
-    String text = codec.packed(next, merged.orElseGet(() -> codec.write(next)), this::allowsLevel);
+    String text = codec.packed(next, merged.orElseGet(() -> codec.write(next)));
     return write(
         new Versioned<>(old.key(), next, 0, merged),
         text,
         () -> store.compareAndSet(collection, old.key(), old.revision(), text));
   }
 
-  private void requireLevel(Optional<T> before, T value) {
+  private void requireLevel(T value) {
     if (highestAllowed >= FeatureLevel.SUPPORTED) {
       return; // spares a walk over every field
     }
     int level = codec.requiredLevel(value);
-    if (value instanceof VolumeRecord volume
-        && Counters.widens(before.map(VolumeRecord.class::cast), volume)) {
-      level = Math.max(level, Feature.WIDE_COUNTERS.level());
-    }
+
     if (!allowsLevel(level)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,

@@ -37,10 +37,6 @@ public final class StoreClock implements AutoCloseable {
     now = records.get(KEY).map(Versioned::value).orElse(StoreAge.ZERO);
   }
 
-  public StoreClock start() {
-    return start(Platform.SYSTEM);
-  }
-
   public StoreClock start(Platform platform) {
     timer = Optional.of(new Periodic(platform));
     timer.get().every(TICK, "store-clock", this::tick);

@@ -21,13 +21,6 @@ public final class EventLog implements Events.Sink {
   private final Optional<Events.Sink> next;
   private final Platform platform;
 
-  /**
-   * @param next also receives the events of volumes and nodes
-   */
-  public EventLog(Optional<Events.Sink> next) {
-    this(next, Platform.SYSTEM);
-  }
-
   public EventLog(Optional<Events.Sink> next, Platform platform) {
     this.platform = platform;
     this.next = next;

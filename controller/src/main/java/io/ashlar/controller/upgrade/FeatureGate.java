@@ -10,6 +10,7 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,41 +25,41 @@ public final class FeatureGate {
   private static final String KEY = "features";
 
   private final Records<FeatureRecord> records;
-  private final AtomicInteger level = new AtomicInteger(FeatureLevel.FIRST);
+  private final AtomicInteger level = new AtomicInteger();
   private final Map<NodeId, Support> nodes = new ConcurrentHashMap<>();
-
-  private volatile int initialLevel;
 
   private record Support(long instance, int level) {}
 
   /**
-   * @throws IllegalArgumentException if the cluster is at a level that this release does not
-   *     support
+   * @param maxLevel the operator's hold; a new cluster starts at the highest level that it allows
+   * @param stoppedAt the level of an older cluster, with which the operator confirms that all its
+   *     daemons have stopped; otherwise 0
+   * @throws IllegalArgumentException if this release does not run at the cluster's level; nothing
+   *     was written then
    */
-  public FeatureGate(ClusterStore store) {
+  public FeatureGate(ClusterStore store, int maxLevel, int stoppedAt) {
     records = new Records<>(store, Collection.CLUSTER, FeatureRecord.class);
-    int stored = read().value().level();
+    // The nodes first: one that registers later finds the level stored.
+    boolean isNew = store.list(Collection.NODES).entries().isEmpty();
+    int stored = records.get(KEY).map(it -> it.value().level()).orElse(FeatureLevel.FIRST);
     require(
         stored <= FeatureLevel.SUPPORTED,
         "the cluster is at feature level %s, and this release supports only %s: run the newer"
             + " release again; the level cannot be lowered",
         stored,
         FeatureLevel.SUPPORTED);
+    boolean isTooOld = stored < FeatureLevel.MINIMUM;
+    if (isTooOld && !isNew && stoppedAt != stored) {
+      throw new IllegalArgumentException(FeatureLevel.tooOld(stored));
+    }
+    int first =
+        isNew && isTooOld ? Math.min(maxLevel, FeatureLevel.SUPPORTED) : FeatureLevel.MINIMUM;
+    var _ = learn(atLeast(first));
   }
 
   /** As last read; it only rises. */
   public int level() {
     return level.get();
-  }
-
-  /** The level that a new cluster is still rising to, or 0. */
-  public int pendingInitialLevel() {
-    return initialLevel > level() ? initialLevel : 0;
-  }
-
-  /** The cluster has no node yet, and so no release to roll back to. */
-  void startsAt(int initial) {
-    initialLevel = initial;
   }
 
   /** Asks the store before it says no: another controller may just have raised the level. */
@@ -96,13 +97,20 @@ public final class FeatureGate {
         .map(Support::level);
   }
 
+  /** Raises a store that has lost the level in force, as a restored one has. */
   Versioned<FeatureRecord> read() {
-    return learn(
-        records
-            .get(KEY)
-            .or(() -> records.create(KEY, FeatureRecord.INITIAL))
-            .or(() -> records.get(KEY))
-            .orElseThrow());
+    return learn(atLeast(level()));
+  }
+
+  private Versioned<FeatureRecord> atLeast(int wanted) {
+    FeatureRecord raised = new FeatureRecord(wanted, List.of());
+    while (true) {
+      Optional<Versioned<FeatureRecord>> stored = records.get(KEY);
+      if (stored.isPresent() && stored.get().value().level() >= wanted) {
+        return stored.get();
+      }
+      var _ = stored.isEmpty() ? records.create(KEY, raised) : records.swap(stored.get(), raised);
+    }
   }
 
   /** Does nothing if another controller wrote first. */

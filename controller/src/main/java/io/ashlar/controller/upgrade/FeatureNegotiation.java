@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * and has done so for the soak time. Every controller runs it; compare-and-set orders them.
  */
 public final class FeatureNegotiation {
-  /** At the limit, only a restored store can change the level, so it is read less often. */
+  /** At the limit, only a restored store needs a write, so the level is read less often. */
   private static final int IDLE_STEPS = 10;
 
   private final FeatureGate gate;
@@ -33,21 +33,7 @@ public final class FeatureNegotiation {
   private volatile List<String> waitingFor = List.of();
 
   /**
-   * @param self this controller's name; empty if it is the only one
-   * @param maxLevel the operator's hold
-   */
-  public FeatureNegotiation(
-      FeatureGate gate,
-      Records<NodeRecord> nodes,
-      Records<ControllerRecord> controllers,
-      Optional<String> self,
-      int maxLevel) {
-    this(gate, nodes, controllers, self, maxLevel, Duration.ZERO, System::nanoTime);
-  }
-
-  /**
-   * @param soakTime keeps a rollback possible after an upgrade; a cluster without nodes is new and
-   *     has nothing to roll back to
+   * @param soakTime keeps a rollback possible after an upgrade
    */
   public FeatureNegotiation(
       FeatureGate gate,
@@ -57,16 +43,12 @@ public final class FeatureNegotiation {
       int maxLevel,
       Duration soakTime,
       Clock clock) {
-    boolean isNew = (soakTime.isZero() ? nodes.cached().all() : nodes.list()).isEmpty();
-    this.soak = new Soak(isNew ? Duration.ZERO : soakTime, clock);
+    this.soak = new Soak(soakTime, clock);
     this.gate = gate;
     this.nodes = nodes;
     this.controllers = controllers;
     this.self = self;
     this.limit = Math.min(maxLevel, FeatureLevel.SUPPORTED);
-    if (isNew) {
-      gate.startsAt(limit);
-    }
   }
 
   /** Why the level is below what this release supports. */

@@ -42,7 +42,8 @@ final class WebhookServerTest implements PodAdmission.Claims {
         new InetSocketAddress("127.0.0.1", 0),
         authority,
         dnsName,
-        new PodAdmission(this, new PluginNodes(List.of())));
+        new PodAdmission(this, new PluginNodes(List.of())),
+        _ -> {});
   }
 
   @Test

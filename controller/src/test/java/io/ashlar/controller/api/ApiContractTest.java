@@ -18,14 +18,16 @@ import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.api.ApiClient.Answer;
 import io.ashlar.controller.api.internal.ApiServices;
 import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.csi.v1.ControllerModifyVolumeRequest;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.GetCapacityRequest;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
-import io.ashlar.testing.Eventually;
+import io.ashlar.model.FeatureLevel;
 import io.grpc.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,7 +112,17 @@ final class ApiContractTest {
     Set<String> served =
         ApiServer.resources(
                 new ApiServices(
-                    Services.create(new Services.Ports(null, null, null, null, null), null),
+                    Services.create(
+                        new Services.Ports(
+                            null,
+                            null,
+                            null,
+                            null,
+                            null,
+                            TrashPolicy.OFF,
+                            Histories.Backups.NONE,
+                            Optional.empty()),
+                        null),
                     null,
                     null,
                     Optional.empty(),
@@ -137,14 +149,9 @@ final class ApiContractTest {
   }
 
   @Test
-  void theFeatureLevelWaitsForNodesOfTheFirstRelease() throws Exception {
-    Eventually.await(
-        () ->
-            api.ask("GET", "/cluster", null)
-                .body()
-                .toString()
-                .contains("node-1 runs an older release"));
-    assertThat(api.ask("GET", "/cluster", null).text("featureLevel")).isEqualTo("1");
+  void aNewClusterStartsAtTheNewestFeatureLevel() throws Exception {
+    assertThat(api.ask("GET", "/cluster", null).text("featureLevel"))
+        .isEqualTo(String.valueOf(FeatureLevel.SUPPORTED));
   }
 
   @Test

@@ -78,7 +78,6 @@ final class ApiMatrixTest {
             .toList();
     api = new SecuredCluster(folder);
     api.join("member", api.enrol("member"));
-    api.awaitFeatureLevel();
     await(
         () ->
             api.send(User.ADMIN, "PUT /backup-targets/offsite {'url':'file:///backup'}").status()

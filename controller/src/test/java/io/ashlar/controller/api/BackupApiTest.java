@@ -15,7 +15,6 @@ import io.ashlar.controller.FakeNode;
 import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.api.internal.http.AuditLog;
 import io.ashlar.controller.csi.CsiRequests;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +47,6 @@ final class BackupApiTest {
     cluster = new TestCluster(folder, 1, Duration.ofSeconds(20));
     mover = cluster.node(1).enableMover();
     api = new ApiClient(cluster.apiSocket());
-    awaitField("/cluster", "featureLevel", String.valueOf(FeatureLevel.SUPPORTED));
     ok("PUT", "/backup-targets/nfs", "{'url':'file:///backup'}");
     awaitField("/backup-targets/nfs", "state", "available");
   }

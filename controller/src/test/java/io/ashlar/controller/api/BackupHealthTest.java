@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.backup.Manifest;
+import io.ashlar.backup.TestManifestVolumes;
 import io.ashlar.control.v1.JobStatus.State;
 import io.ashlar.controller.FakeMover;
 import io.ashlar.controller.TestCluster;
-import io.ashlar.model.FeatureLevel;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -40,7 +40,6 @@ final class BackupHealthTest {
     cluster = new TestCluster(folder, 1, Duration.ofSeconds(20));
     mover = cluster.node(1).enableMover();
     api = new ApiClient(cluster.apiSocket());
-    awaitField("/cluster", "featureLevel", String.valueOf(FeatureLevel.SUPPORTED));
     setTarget("{'url':'file:///backup'}");
     ok(
         "POST",
@@ -132,7 +131,7 @@ final class BackupHealthTest {
             "hourly",
             id,
             1,
-            new Manifest.Volume(
+            TestManifestVolumes.of(
                 "vol-far", "far", "", "", "", Map.of("ashlar.io/replicas", "0"), "", "", List.of()),
             new Manifest.Point(number, 1, created, 32 << 20, 32 << 20, "NEVER_FORMATTED", ""),
             Manifest.Content.NONE));

@@ -34,7 +34,6 @@ final class ClaimCluster implements AutoCloseable {
       FakeNode node = api.cluster.addNode("node-1", 64);
       node.witnessesStoreAge = true;
       mover = node.enableMover();
-      api.awaitFeatureLevel();
       await(
           () ->
               api.send(

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.backup.TestManifestVolumes;
 import io.ashlar.controller.FakeMover;
 import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.csi.CsiRequests;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.Volume;
-import io.ashlar.model.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,11 +37,6 @@ final class ClaimRestoreTest {
     api = new ApiClient(cluster.apiSocket());
     await(
         () ->
-            api.get("/cluster")
-                .text("featureLevel")
-                .equals(String.valueOf(FeatureLevel.SUPPORTED)));
-    await(
-        () ->
             api.ask("PUT", "/backup-targets/offsite", "{\"url\":\"file:///backup\"}").status()
                 < 400);
     await(() -> api.get("/backup-targets/offsite").text("state").equals("available"));
@@ -64,7 +59,7 @@ final class ClaimRestoreTest {
             "",
             claim,
             1,
-            new Manifest.Volume(
+            TestManifestVolumes.of(
                 volume,
                 "pvc-old",
                 "shop",

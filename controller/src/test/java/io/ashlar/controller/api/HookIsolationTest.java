@@ -8,7 +8,6 @@ import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.internal.HookPods;
 import io.ashlar.controller.csi.CsiRequests;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,11 +39,6 @@ final class HookIsolationTest {
     cluster = TestCluster.in(folder, new Pods());
     cluster.node(1).enableMover();
     api = new ApiClient(cluster.apiSocket());
-    await(
-        () ->
-            api.get("/cluster")
-                .text("featureLevel")
-                .equals(String.valueOf(FeatureLevel.SUPPORTED)));
   }
 
   @AfterEach

@@ -4,7 +4,6 @@ import static io.ashlar.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.TestCluster;
-import io.ashlar.model.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,11 +25,6 @@ final class MirrorApiTest {
     cluster = new TestCluster(folder, 1, Duration.ofSeconds(20));
     var _ = cluster.node(1).enableMover();
     api = new ApiClient(cluster.apiSocket());
-    await(
-        () ->
-            api.get("/cluster")
-                .text("featureLevel")
-                .equals(String.valueOf(FeatureLevel.SUPPORTED)));
     assertThat(ask("PUT /backup-targets/nfs", "{'url':'file:///backup'}").status()).isEqualTo(200);
     assertThat(ask("PUT /mirrors/kept", "{'target':'nfs','volumes':['db']}").status())
         .isEqualTo(200);

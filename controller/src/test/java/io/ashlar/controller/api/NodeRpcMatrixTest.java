@@ -111,7 +111,6 @@ final class NodeRpcMatrixTest {
     api = new SecuredCluster(folder);
     Tls own = api.enrol("member");
     member = api.join("member", own);
-    api.awaitFeatureLevel();
     volume = api.provision("shop", "data");
     api.cluster.csi().controllerPublishVolume(CsiRequests.publish(volume, "member"));
     shared = publishShared();

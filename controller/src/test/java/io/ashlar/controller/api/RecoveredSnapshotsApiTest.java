@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.backup.Manifest;
+import io.ashlar.backup.TestManifestVolumes;
 import io.ashlar.control.v1.GetVolumeRequest;
 import io.ashlar.control.v1.Snapshot;
 import io.ashlar.controller.FakeMover;
@@ -87,7 +88,7 @@ final class RecoveredSnapshotsApiTest {
         "",
         "ashlar-backup-000000000000000" + number,
         1,
-        new Manifest.Volume(
+        TestManifestVolumes.of(
             volume,
             "pvc",
             "",

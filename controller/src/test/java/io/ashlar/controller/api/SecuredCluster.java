@@ -13,7 +13,6 @@ import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.csi.CsiRequests;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.grpc.Channels;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.tls.Pem;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsIdentity;
@@ -216,11 +215,6 @@ final class SecuredCluster implements AutoCloseable {
     FakeNode joining = new FakeNode(node, 8, Optional.of(tls));
     joining.enableMover();
     return cluster.add(joining);
-  }
-
-  void awaitFeatureLevel() throws Exception {
-    await(
-        () -> admin("GET /cluster").json().path("featureLevel").asInt() == FeatureLevel.SUPPORTED);
   }
 
   /** The id of a new volume with one replica. */

@@ -11,7 +11,6 @@ import io.ashlar.control.v1.RestoreJob;
 import io.ashlar.controller.FakeMover;
 import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.csi.CsiRequests;
-import io.ashlar.model.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +33,6 @@ final class SwitchoverApiTest {
     cluster = new TestCluster(folder, 1, Duration.ofSeconds(20));
     mover = cluster.node(1).enableMover();
     api = new ApiClient(cluster.apiSocket());
-    awaitField("/cluster", "featureLevel", String.valueOf(FeatureLevel.SUPPORTED));
     ok("PUT", "/backup-targets/nfs", "{'url':'file:///backup'}");
     awaitField("/backup-targets/nfs", "state", "available");
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.TestCluster;
 import io.ashlar.csi.v1.DeleteVolumeRequest;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,14 +23,9 @@ final class UndoApiTest {
   @BeforeAll
   static void start() throws Exception {
     cluster = new TestCluster(folder, 1, Duration.ofSeconds(20));
-    var _ = cluster.node(1).enableMover(); // which also reports the current feature level
+    var _ = cluster.node(1).enableMover();
     cluster.node(1).enableCatalog(); // a group is rewound only once the catalogs know of it
     api = new ApiClient(cluster.apiSocket());
-    Eventually.await(
-        () ->
-            api.get("/cluster")
-                .text("featureLevel")
-                .equals(String.valueOf(FeatureLevel.SUPPORTED)));
   }
 
   @AfterAll

@@ -11,6 +11,7 @@ import io.ashlar.controller.nodes.ControlServer;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.VolumesService;
 import io.ashlar.controller.state.NodeRecord;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -23,8 +24,8 @@ import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.grpc.Channels;
-import io.ashlar.keys.KeySources;
 import io.ashlar.keys.Keyring;
+import io.ashlar.keys.TestKeySourceses;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.Compression;
@@ -41,6 +42,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +62,6 @@ final class ClusterKeyTest {
   private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
   @TempDir Path folder;
   private Optional<String> stored = Optional.empty();
-  private int level = 2;
   private EmbeddedStore store;
   private Records<VolumeRecord> volumes;
   private ClusterKey cluster;
@@ -87,8 +88,8 @@ final class ClusterKeyTest {
   @BeforeEach
   void open() {
     store = new EmbeddedStore(folder.resolve("cluster.db"));
-    volumes = new Records<>(store, Collection.VOLUMES, VolumeRecord.class, it -> it <= level);
-    cluster = new ClusterKey(new MemoryStore(), volumes);
+    volumes = new Records<>(store, Collection.VOLUMES, VolumeRecord.class);
+    cluster = new ClusterKey(new MemoryStore(), volumes, Optional::empty);
     keys = withFile(Optional.empty());
   }
 
@@ -98,13 +99,13 @@ final class ClusterKeyTest {
   }
 
   private WrappingKeys withFile(Optional<Path> file) {
-    return new WrappingKeys(new KeySources(file, Optional.empty()), Optional.of(cluster));
+    return new WrappingKeys(TestKeySourceses.of(file, Optional.empty()), Optional.of(cluster));
   }
 
   /** Attached to n1, with its replica on n2. */
   private VolumeRecord createVolume() {
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "pvc",
             4096,
             0,
@@ -135,7 +136,9 @@ final class ClusterKeyTest {
         new NodeDirectory(
             new Records<>(store, Collection.NODES, NodeRecord.class),
             System::nanoTime,
-            Duration.ofSeconds(5));
+            Duration.ofSeconds(5),
+            ChronoUnit.FOREVER.getDuration(),
+            Optional.empty());
     try (ControlServer server =
         new ControlServer(
             new InetSocketAddress("127.0.0.1", 0),
@@ -244,14 +247,14 @@ final class ClusterKeyTest {
     Optional<Path> file =
         Optional.of(Files.writeString(folder.resolve("keys"), OTHER_KEY + "\n" + stored.get()));
     WrappedKey restored =
-        new WrappingKeys(new KeySources(file, Optional.empty()), Optional.empty())
+        new WrappingKeys(TestKeySourceses.of(file, Optional.empty()), Optional.empty())
             .inherit(backup, Map.of());
     assertThat(restored.needsClusterKey()).isFalse();
     assertThat(Keyring.of(NAMED, Optional.empty()).unwrap(restored).check())
         .isEqualTo(backup.check());
 
     WrappingKeys keyless =
-        new WrappingKeys(new KeySources(Optional.empty(), Optional.empty()), Optional.empty());
+        new WrappingKeys(TestKeySourceses.of(Optional.empty(), Optional.empty()), Optional.empty());
     assertThatThrownBy(() -> keyless.inherit(backup, Map.of())).hasMessageContaining("saved key");
     assertThatThrownBy(() -> keyless.inherit(backup, NAMED)).hasMessageContaining("wrapped by key");
   }
@@ -272,12 +275,5 @@ final class ClusterKeyTest {
     assertThatThrownBy(() -> keys.newKey(copy)).hasMessageContaining("stay on the controllers");
     assertThatThrownBy(() -> keys.inherit(source, copy))
         .hasMessageContaining("stay on the controllers");
-  }
-
-  @Test
-  void onlyTheClusterKeyNeedsFeatureLevelTwo() {
-    level = 1;
-    assertThatThrownBy(() -> keys.newKey(Map.of())).hasMessageContaining("feature level 2");
-    assertThat(keys.newKey(NAMED).needsClusterKey()).isFalse();
   }
 }

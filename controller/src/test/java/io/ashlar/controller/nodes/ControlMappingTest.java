@@ -3,6 +3,7 @@ package io.ashlar.controller.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.control.v1.VolumeView;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -24,7 +25,7 @@ final class ControlMappingTest {
   @CsvSource({"NONE,none", "LZ4,lz4", "ZSTD,zstd"})
   void aViewSaysWhatWasAskedFor(Compression compression, String text) {
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "pvc",
             4096,
             2,

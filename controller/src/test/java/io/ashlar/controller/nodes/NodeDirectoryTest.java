@@ -10,7 +10,9 @@ import io.ashlar.controller.store.embedded.EmbeddedStore;
 import io.ashlar.model.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +41,12 @@ final class NodeDirectoryTest {
   }
 
   private NodeDirectory freshController() {
-    return new NodeDirectory(records, () -> now, Duration.ofSeconds(5));
+    return new NodeDirectory(
+        records,
+        () -> now,
+        Duration.ofSeconds(5),
+        ChronoUnit.FOREVER.getDuration(),
+        Optional.empty());
   }
 
   private void after(int seconds) {

@@ -1,12 +1,9 @@
 package io.ashlar.controller.nodes;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.control.v1.Pool;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.controller.state.NodeRecord;
-import io.ashlar.controller.store.embedded.EmbeddedStore;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -24,17 +21,6 @@ final class RegistrationTest {
         .setBootId("boot")
         .setAgentAddress("one:1")
         .setReplicationAddress("one:2");
-  }
-
-  @Test
-  void aReleasedDaemonInItsFirstProcessDoesNotGiveANewStoreItsId() {
-    try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
-      ClusterIdentity identity = new ClusterIdentity(store, () -> 1);
-      Pool open = Pool.newBuilder().setName("default").setTotalBytes(1 << 30).build();
-      identity.join(request().setFeatureLevel(5).addPools(open).build());
-
-      assertThat(identity.join(request().setClusterId(OLD_CLUSTER).build())).isEqualTo(OLD_CLUSTER);
-    }
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +52,9 @@ final class SpeakerTest {
         new NodeDirectory(
             new Records<>(store, Collection.NODES, NodeRecord.class),
             System::nanoTime,
-            Duration.ofSeconds(5));
+            Duration.ofSeconds(5),
+            ChronoUnit.FOREVER.getDuration(),
+            Optional.empty());
     StoreClock clock = new StoreClock(store);
     Records<VolumeRecord> volumes = new Records<>(store, Collection.VOLUMES, VolumeRecord.class);
     server =
@@ -59,8 +62,15 @@ final class SpeakerTest {
             new InetSocketAddress("127.0.0.1", 0),
             Optional.of(new Tls(authority.identity(TlsNames.CONTROLLER, Instant.now()))),
             List.of(
-                new NodesService(nodes, clock, new ClusterIdentity(store, () -> 1), List::of),
-                new VolumesService(volumes, nodes, clock)),
+                new NodesService(
+                    nodes,
+                    clock,
+                    new ClusterIdentity(store, () -> 1),
+                    List::of,
+                    Optional.empty(),
+                    _ -> Optional.empty(),
+                    _ -> Optional.empty()),
+                new VolumesService(volumes, nodes, clock, Optional.empty())),
             new CallInterceptor(new StatusMapper(), CallObserver.NONE));
     channel =
         Channels.to(

@@ -25,6 +25,7 @@ import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.Grave;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -94,7 +95,6 @@ final class CopyBench implements AutoCloseable {
   AgentException.Kind trouble;
 
   long now;
-  int featureLevel = FeatureLevel.SUPPORTED;
   boolean leasesExpired;
   List<VolumeUse> uses = List.of();
   ShareReport shareReport = ShareReport.getDefaultInstance();
@@ -122,14 +122,20 @@ final class CopyBench implements AutoCloseable {
     nodes =
         new NodeDirectory(
             new Records<>(
-                store, Collection.NODES, NodeRecord.class, level -> level <= featureLevel),
+                store,
+                Collection.NODES,
+                NodeRecord.class,
+                level -> level <= FeatureLevel.SUPPORTED),
             () -> now,
             SILENCE,
             GRACE,
             Optional.of(kube));
     Records<VolumeRecord> volumes =
         new Records<>(
-            store, Collection.VOLUMES, VolumeRecord.class, level -> level <= featureLevel);
+            store,
+            Collection.VOLUMES,
+            VolumeRecord.class,
+            level -> level <= FeatureLevel.SUPPORTED);
     Placement placement = new Placement(SpacePolicy.DEFAULT);
     cluster =
         new Cluster(
@@ -206,7 +212,7 @@ final class CopyBench implements AutoCloseable {
 
   Versioned<VolumeRecord> create(String name, FailureMode mode, List<Member> members) {
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             name, SIZE_BYTES, 1, mode, Compression.NONE, new TreeMap<>(), new TreeMap<>(), uses);
     members.forEach(member -> put(VolumeKeys.newId(name, 1), member));
     VolumeRecord record =

@@ -55,7 +55,8 @@ final class FakeOrchestrator implements Machines, Workloads, DrainGuards, Events
                 cordoned.contains(node),
                 !unprotected.contains(node),
                 quarantined.contains(node),
-                labels.getOrDefault(node, Map.of())));
+                labels.getOrDefault(node, Map.of()),
+                ""));
   }
 
   @Override

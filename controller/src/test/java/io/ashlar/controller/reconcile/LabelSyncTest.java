@@ -10,7 +10,6 @@ import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -87,10 +86,8 @@ final class LabelSyncTest {
   }
 
   @Test
-  void labelsFromBeforeAnUpgradeAreNotApplied() {
-    bench.featureLevel = 1;
-    assertThat(label(Map.of(REPLICAS, "0")).claim()).isEmpty();
-    bench.featureLevel = 2;
+  void labelsOfUnknownAgeAreNotApplied() {
+
     assertThat(label(Map.of(REPLICAS, "0")).replicas()).isEqualTo(1);
     assertThat(bench.kube.reasons()).containsExactly("LabelsNotApplied");
     assertThat(label(Map.of(REPLICAS, "2")).replicas()).isEqualTo(2);
@@ -110,7 +107,6 @@ final class LabelSyncTest {
 
   @Test
   void aLabelCannotChangeALockedParameter() {
-    bench.featureLevel = 3;
     label(Map.of());
     bench.change(it -> it.withSpec(it.spec().withSettings(Map.of("ashlar.io/locked", "replicas"))));
 
@@ -121,15 +117,6 @@ final class LabelSyncTest {
         .isEqualTo(Compression.ZSTD);
     assertThat(bench.kube.reasons())
         .containsExactly("InvalidLabels", "InvalidLabels", "LabelsApplied");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"auto-expand,80", "auto-expand-max,1Ti"})
-  void aRuleWaitsForItsFeatureLevel(String key, String value) {
-    bench.featureLevel = 2;
-    label(Map.of());
-    assertThat(label(Map.of("ashlar.io/" + key, value)).settings()).isEmpty();
-    assertThat(bench.kube.notices.getFirst().message()).contains("feature level 3");
   }
 
   @Test
@@ -159,17 +146,12 @@ final class LabelSyncTest {
   }
 
   @Test
-  void metadataWaitsForItsFeatureLevelButNotForValidLabels() {
-    bench.featureLevel = 3;
+  void metadataDoesNotWaitForValidLabels() {
     label(Map.of());
     ClaimMetadata metadata = new ClaimMetadata(Map.of("app", "db"), Map.of(), "fast", "", "{}", 1);
     actual = new ClaimState("default", "data", Map.of(REPLICAS, "x"), Optional.of(metadata));
     cached = actual;
     sync.step();
-    sync.step();
-    assertThat(bench.volume().value().spec().claimMetadata()).isEmpty();
-
-    bench.featureLevel = Feature.CLAIM_METADATA.level();
     sync.step();
 
     assertThat(bench.volume().value().spec().claimMetadata()).contains(metadata);

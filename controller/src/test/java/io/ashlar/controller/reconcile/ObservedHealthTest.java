@@ -95,16 +95,6 @@ final class ObservedHealthTest {
   }
 
   @Test
-  void belowLevelThreeALossIsReportedButNotRecorded() {
-    bench.featureLevel = 2;
-    bench.loseDisk(1);
-    bench.loseDisk(2);
-    run(1, 2, 3);
-    assertThat(health().stateText()).isEqualTo("DataLost");
-    assertThat(bench.volume().value().loss()).isEmpty();
-  }
-
-  @Test
   void aDiskThatWasResetToAnEarlierStateIsNotInSync() {
     bench.change(
         record ->

@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.controller.csi.CsiRequests;
 import io.ashlar.controller.csi.internal.CsiCalls;
+import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.request.VolumeWatch;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.volume.ClaimSource;
+import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.reconcile.volume.ParameterWarnings;
 import io.ashlar.controller.state.ClaimState;
-import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.csi.v1.CreateVolumeRequest;
@@ -77,7 +78,15 @@ final class ProvisioningTest {
         };
     services =
         Services.create(
-            new Services.Ports(bench.cluster, attention, watch, claims, null),
+            new Services.Ports(
+                bench.cluster,
+                attention,
+                watch,
+                claims,
+                null,
+                TrashPolicy.OFF,
+                Histories.Backups.NONE,
+                Optional.empty()),
             Duration.ofSeconds(10));
   }
 
@@ -114,29 +123,23 @@ final class ProvisioningTest {
   }
 
   @Test
-  void rawBlockForSeveralNodesNeedsFeatureLevelThree() {
+  void rawBlockForSeveralNodesIsNotShared() {
     CreateVolumeRequest.Builder request = request();
     request
         .getVolumeCapabilitiesBuilder(0)
         .setBlock(VolumeCapability.BlockVolume.getDefaultInstance())
         .getAccessModeBuilder()
         .setMode(VolumeCapability.AccessMode.Mode.MULTI_NODE_MULTI_WRITER);
-    bench.featureLevel = 2;
-    assertThatThrownBy(() -> create(request.build())).hasMessageContaining("feature level 3");
-    bench.featureLevel = 3;
     assertThat(create(request.build()).shared()).as("served over NFS").isFalse();
   }
 
   @Test
-  void sharedVolumesNeedFeatureLevelTwo() {
+  void aFileSystemForSeveralNodesIsShared() {
     CreateVolumeRequest.Builder request = request();
     request
         .getVolumeCapabilitiesBuilder(0)
         .getAccessModeBuilder()
         .setMode(VolumeCapability.AccessMode.Mode.MULTI_NODE_MULTI_WRITER);
-    bench.featureLevel = 1;
-    assertThatThrownBy(() -> create(request.build())).hasMessageContaining("feature level 2");
-    bench.featureLevel = 2;
     assertThat(create(request.build()).shared()).isTrue();
   }
 
@@ -215,20 +218,5 @@ final class ProvisioningTest {
     assertThat(bench.kube.reasons()).containsExactly("ParameterIgnored");
     assertThat(bench.kube.notices.getFirst().message())
         .contains("nfs-squash", "nocache", "admin-secret-name");
-  }
-
-  @Test
-  void theFirstFeatureLevelWritesNoNewField() {
-    bench.featureLevel = 1;
-    claimLabels = Map.of("ashlar.io/replicas", "2");
-    CreateVolumeRequest.Builder request = request("topology-aware=true");
-    request
-        .getAccessibilityRequirementsBuilder()
-        .addRequisiteBuilder()
-        .putSegments(PlacementRequest.ZONE, "a");
-    assertThat(new RecordCodec<>(VolumeRecord.class).write(create(request.build())))
-        .doesNotContain("settings", "allowedTopologies", "claim", "moving");
-    assertThatThrownBy(() -> placed(request("topology-key=rack")))
-        .hasMessageContaining("finish the upgrade");
   }
 }

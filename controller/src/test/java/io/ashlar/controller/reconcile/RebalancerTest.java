@@ -179,12 +179,12 @@ final class RebalancerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"off", "level", "unaware", "cordoned", "unreachable"})
+  @ValueSource(strings = {"off", "unaware", "cordoned", "unreachable"})
   void nothingMoves(String obstacle) {
     zones("a", "a", "b");
     switch (obstacle) {
       case "off" -> lead(false);
-      case "level" -> bench.featureLevel = 1;
+
       case "unaware" -> set(VolumeParameter.TOPOLOGY_AWARE, "false");
       case "cordoned" -> bench.kube.cordoned.add(node(2));
       default -> alive = new int[] {1, 3};

@@ -3,6 +3,7 @@ package io.ashlar.controller.reconcile;
 import static io.ashlar.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.controller.internal.ports.Platform;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -33,7 +34,8 @@ final class ReconcileLoopTest {
               inside.decrementAndGet();
               runs.incrementAndGet();
               return Step.DONE;
-            })) {
+            },
+            Platform.SYSTEM)) {
       loop.kick("a");
       assertThat(started.await(5, TimeUnit.SECONDS)).isTrue();
       loop.kick("a");
@@ -58,7 +60,8 @@ final class ReconcileLoopTest {
     Step silent = new Step.After(Duration.ofMinutes(1), "");
     Step waiting = Step.sooner(Step.after(Duration.ofMinutes(1), "waiting"), silent);
     try (ReconcileLoop loop =
-        new ReconcileLoop("test", _ -> runs.incrementAndGet() == 1 ? waiting : silent)) {
+        new ReconcileLoop(
+            "test", _ -> runs.incrementAndGet() == 1 ? waiting : silent, Platform.SYSTEM)) {
       loop.kick("a");
       await(() -> loop.problem("a").equals(Optional.of("waiting")));
       loop.kick("a");
@@ -74,7 +77,8 @@ final class ReconcileLoopTest {
             key ->
                 runs.incrementAndGet() == 1
                     ? Step.after(Duration.ofMinutes(1), "waiting for %s", key)
-                    : Step.DONE)) {
+                    : Step.DONE,
+            Platform.SYSTEM)) {
       loop.kick("a");
       awaitRuns(1);
       await(() -> loop.problem("a").equals(Optional.of("waiting for a")));
@@ -94,7 +98,8 @@ final class ReconcileLoopTest {
                 throw new IllegalStateException("not yet");
               }
               return Step.DONE;
-            })) {
+            },
+            Platform.SYSTEM)) {
       loop.kick("a");
       awaitRuns(3);
     }

@@ -36,7 +36,7 @@ final class ReplicaAdditionTest {
     bench.createDegraded(FailureMode.SOFT);
     bench.change(record -> record.without(2));
     bench.cluster.bury(CopyBench.VOLUME, CopyBench.member(2));
-    addition = new ReplicaAddition(bench.cluster, () -> bench.now);
+    addition = new ReplicaAddition(bench.cluster, () -> bench.now, Duration.ZERO);
   }
 
   @AfterEach
@@ -189,7 +189,7 @@ final class ReplicaAdditionTest {
   void itTakesThePlaceOfACopyThatIsLeavingInItsZone() throws IOException {
     bench.close();
     bench = new CopyBench(Files.createDirectory(folder.resolve("zones")));
-    addition = new ReplicaAddition(bench.cluster, () -> bench.now);
+    addition = new ReplicaAddition(bench.cluster, () -> bench.now, Duration.ZERO);
     bench.hear(1, "a", false);
     bench.hear(2, "b", false);
     bench.hear(3, "a", false);

@@ -8,11 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.controller.internal.attachment.AttachRequest;
 import io.ashlar.controller.internal.health.VolumeHealth;
+import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.observe.FlushRecorder;
 import io.ashlar.controller.internal.observe.LossRecorder;
 import io.ashlar.controller.internal.request.VolumeWatch;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.volume.ClaimSource;
+import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.model.FailureMode;
@@ -22,6 +24,7 @@ import io.ashlar.model.Version;
 import io.ashlar.model.internal.ReplicaVersions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -54,7 +57,10 @@ final class RevertedNodeTest implements Attention {
                 this,
                 new VolumeWatch(bench.cluster.volumes()),
                 ClaimSource.NONE,
-                null),
+                null,
+                TrashPolicy.OFF,
+                Histories.Backups.NONE,
+                Optional.empty()),
             Duration.ZERO);
     bench.versions.put(node(1), new ReplicaVersions(OLD, OLD, OLD, OLD, false));
     bench.versions.put(node(2), new ReplicaVersions(NEW, NEW, NEW, NEW, true));
@@ -174,7 +180,12 @@ final class RevertedNodeTest implements Attention {
     assertThat(bench.volume().revision()).as("steady I/O").isEqualTo(revision);
 
     NodeDirectory restarted =
-        new NodeDirectory(bench.nodes.records(), () -> bench.now, CopyBench.SILENCE);
+        new NodeDirectory(
+            bench.nodes.records(),
+            () -> bench.now,
+            CopyBench.SILENCE,
+            ChronoUnit.FOREVER.getDuration(),
+            Optional.empty());
     Membership known =
         restarted.observations().flushes().applyTo(bench.volume().value()).membership();
     assertThat(known.durable().flushed()).isEqualTo(NEW);

@@ -6,10 +6,10 @@ import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.RecordRecovered;
 import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
-import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
@@ -29,7 +29,7 @@ final class SavedRecordsTest {
   private static final VolumeRecord OLD =
       VolumeRecord.wanted(
               VolumeKeys.newId("pvc", 7),
-              new VolumeSpec(
+              TestVolumeSpecs.of(
                   "pvc",
                   1 << 20,
                   0,

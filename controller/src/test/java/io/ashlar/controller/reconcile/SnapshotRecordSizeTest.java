@@ -34,7 +34,6 @@ final class SnapshotRecordSizeTest {
   @BeforeEach
   void open(@TempDir Path folder) {
     bench = new CopyBench(folder);
-    bench.featureLevel = 3;
     bench.hear(1, 2, 3);
     bench.create(FailureMode.SOFT);
     bench.change(this::withSnapshots);
@@ -80,16 +79,15 @@ final class SnapshotRecordSizeTest {
     return bench.store.get(Collection.VOLUMES, CopyBench.KEY).orElseThrow().value();
   }
 
-  private String rewrittenAtLevel4() {
-    bench.featureLevel = 4;
+  private String rewritten() {
     bench.cluster.volumes().swap(bench.volume(), bench.volume().value());
     return stored();
   }
 
   @Test
-  void theListsArePackedFromLevel4() {
-    String plain = stored();
-    String packed = rewrittenAtLevel4();
+  void theListsArePacked() {
+    String plain = CODEC.write(bench.volume().value());
+    String packed = rewritten();
     System.out.printf(
         "record with 114 snapshots: %d bytes, packed %d%n", plain.length(), packed.length());
     assertThat(plain).isEqualTo(CODEC.write(CODEC.read(packed)));
@@ -102,14 +100,14 @@ final class SnapshotRecordSizeTest {
         Collection.VOLUMES,
         CopyBench.KEY,
         bench.volume().revision(),
-        stored().replace("\"group-7\"", "\"group-7\",\"future\":[1]"));
-    rewrittenAtLevel4();
-    assertThat(RecordCodec.unpacked(rewrittenAtLevel4())).containsOnlyOnce("\"future\":[1]");
+        RecordCodec.unpacked(stored()).replace("\"group-7\"", "\"group-7\",\"future\":[1]"));
+    rewritten();
+    assertThat(RecordCodec.unpacked(rewritten())).containsOnlyOnce("\"future\":[1]");
   }
 
   @Test
   void aCorruptListMakesTheRecordUnreadableAndNeverShorter() {
-    String packed = rewrittenAtLevel4();
+    String packed = rewritten();
     VolumeRecord volume = CODEC.read(packed);
     int from = packed.lastIndexOf("packedRows");
     for (int round = 0; round < 200; round++) {

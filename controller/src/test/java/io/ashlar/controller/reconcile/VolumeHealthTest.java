@@ -15,7 +15,6 @@ import io.ashlar.model.ReplicaState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,12 @@ final class VolumeHealthTest {
     bench = new CopyBench(folder);
     bench.hear(1, 2, 3);
     bench.create(FailureMode.SOFT);
-    monitor = new HealthMonitor(bench.cluster, bench.kube.events(), (_, report) -> shown = report);
+    monitor =
+        new HealthMonitor(
+            bench.cluster,
+            bench.kube.events(),
+            (_, report) -> shown = report,
+            bench.cluster.platform());
     rollouts = new RolloutGate(bench.cluster, () -> bench.now);
     run(1, 2, 3);
   }
@@ -123,28 +127,5 @@ final class VolumeHealthTest {
     bench.setState(2, ReplicaState.OUTDATED);
     run(2, 3);
     assertThat(rollouts.notReadyReason(node(2))).isEmpty();
-  }
-
-  @Test
-  @SuppressWarnings("deprecation") // released
-  void aScanIsSkippedOnlyWhileNothingChanges() {
-    ScanSkipper skipper = new ScanSkipper(bench.cluster, () -> bench.now);
-    AtomicInteger scans = new AtomicInteger();
-    List<Runnable> changes =
-        List.of(
-            () -> {},
-            () -> bench.attach(1),
-            () -> bench.kube.cordoned.add(node(1)),
-            () -> run(1, 2, 3));
-    for (Runnable change : changes) {
-      change.run();
-      skipper.run(_ -> scans.incrementAndGet() > 0);
-      skipper.run(_ -> scans.incrementAndGet() > 0);
-      assertThat(scans.getAndSet(0)).isEqualTo(1);
-    }
-    bench.pass(CopyBench.SILENCE.plusSeconds(1));
-    skipper.run(_ -> scans.incrementAndGet() > 0);
-    skipper.run(_ -> scans.incrementAndGet() > 0);
-    assertThat(scans).hasValue(2);
   }
 }

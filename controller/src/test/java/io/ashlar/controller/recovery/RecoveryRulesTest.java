@@ -7,9 +7,9 @@ import io.ashlar.controller.state.FormatState;
 import io.ashlar.controller.state.Publication;
 import io.ashlar.controller.state.RecordRecovered;
 import io.ashlar.controller.state.Share;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.Compression;
@@ -36,7 +36,7 @@ final class RecoveryRulesTest {
   private static final VolumeRecord SAVED =
       VolumeRecord.wanted(
               ID,
-              new VolumeSpec(
+              TestVolumeSpecs.of(
                   "pvc",
                   1 << 30,
                   1,
@@ -68,7 +68,9 @@ final class RecoveryRulesTest {
         4096,
         true,
         new View(epoch, List.of(inSync), 7, 1),
-        List.of());
+        List.of(),
+        "",
+        Optional.empty());
   }
 
   private static Verdict judge(VolumeRecord saved, Set<NodeId> lost, Copy... copies) {

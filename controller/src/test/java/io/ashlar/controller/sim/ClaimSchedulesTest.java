@@ -7,6 +7,7 @@ import io.ashlar.controller.internal.declared.ClaimScheduleSpec;
 import io.ashlar.controller.internal.declared.ClaimScheduleStatus;
 import io.ashlar.controller.internal.declared.SchedulePolicySpec;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.backup.TestScheduleSpecs;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
 import java.util.HashMap;
@@ -124,7 +125,7 @@ final class ClaimSchedulesTest {
   void onlyTheDeletionOfItsResourceDeletesASchedule() {
     String managed = apply("recent", "@hourly", null).schedule();
     ScheduleSpec own =
-        new ScheduleSpec("@daily", "", "", ModelSite.NAMESPACE, "", List.of(), false, 1, false);
+        TestScheduleSpecs.of("@daily", "", "", ModelSite.NAMESPACE, "", List.of(), false, 1, false);
     site.call(() -> new Schedules(site.backups()).put("recent-shop-12345678", own));
     site.resources.served = false;
     site.restartController();

@@ -1,15 +1,19 @@
 package io.ashlar.controller.sim;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.controller.internal.health.ComparisonRequests;
 import io.ashlar.controller.internal.status.Finding;
 import io.ashlar.controller.internal.status.FindingCode;
+import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Scheduling;
+import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.model.Blocks;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +44,7 @@ final class DivergenceScenario {
 
   void run() {
     boolean upgrades = world.random.nextBoolean();
-    world.featureLevel = upgrades ? 5 : FeatureLevel.SUPPORTED;
+
     world.comparisonSteps = world.pick(List.of(1, 20));
     for (int i = 0; i < 4; i++) {
       world.addNode("zone" + i % 3, ModelSite.POOL_BYTES);
@@ -155,13 +159,32 @@ final class DivergenceScenario {
     return !interrupted;
   }
 
+  /** From a release without comparisons, whose records lack the field. */
   private void upgrade() {
-    Violation.require(record().comparison().isEmpty(), "a field is written below its level");
     timeline.note("upgrades", "");
-    world.featureLevel = FeatureLevel.SUPPORTED;
+    site.call(
+        () ->
+            world
+                .controllers
+                .any()
+                .cluster()
+                .volumes()
+                .update(
+                    VolumeKeys.ofName(record().spec().name()), DivergenceScenario::neverCompared));
+    site.restartController();
     for (ModelNode node : world.nodes.values()) {
       node.stop();
       node.start();
+    }
+  }
+
+  private static VolumeRecord neverCompared(VolumeRecord record) {
+    RecordCodec<VolumeRecord> codec = new RecordCodec<>(VolumeRecord.class);
+    try {
+      ObjectNode json = (ObjectNode) new JsonMapper().readTree(codec.write(record));
+      return codec.read(json.without("comparison").toString());
+    } catch (JsonProcessingException impossible) {
+      throw new AssertionError(impossible);
     }
   }
 

@@ -103,7 +103,23 @@ final class DrillScenario {
     new Targets(backups())
         .put(
             NAME,
-            new TargetSpec("file:///backup", "", "", "", "", "", false, false, false, false, 3600));
+            new TargetSpec(
+                "file:///backup",
+                "",
+                "",
+                "",
+                "",
+                "",
+                false,
+                false,
+                false,
+                false,
+                3600,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
     timeline.note("user_creates", world.claims.size());
     timeline.runUntilCalm();
     new Schedules(backups())

@@ -31,7 +31,7 @@ final class EvidenceTest {
 
   @BeforeEach
   void start() {
-    site.awaitFeatureLevel();
+    site.awaitLeader();
     site.addTarget();
   }
 

@@ -68,7 +68,7 @@ final class FamilyScenario {
     for (int node = 0; node < 3; node++) {
       world.addNode("zone" + node, ModelSite.POOL_BYTES);
     }
-    site.awaitFeatureLevel();
+    site.awaitLeader();
     image = site.create("image", IMAGE_BYTES, Duration.ZERO);
     token = site.write(image);
     site.stopPod(image);

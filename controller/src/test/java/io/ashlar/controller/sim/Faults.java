@@ -132,10 +132,14 @@ final class Faults {
     return () -> world.loop.clockError = Duration.ZERO;
   }
 
-  /** A rolling restart, after which the nodes support the newest feature level. */
+  /** A rolling restart, after which the daemons support the newest feature level. */
   private Runnable upgrade() {
     timeline.note("upgrades", "");
-    world.featureLevel = FeatureLevel.SUPPORTED;
+    if (world.featureLevel < FeatureLevel.SUPPORTED) {
+      world.featureLevel = FeatureLevel.SUPPORTED;
+      world.controllers.killAll();
+      world.controllers.startAll();
+    }
     for (ModelNode node : world.nodes.values().stream().filter(it -> it.up).toList()) {
       node.stop();
       node.start();

@@ -45,7 +45,7 @@ final class HealingTest {
   @BeforeEach
   void install() {
     IntStream.range(0, 4).forEach(it -> world.addNode("zone" + it, ModelSite.POOL_BYTES));
-    site.awaitFeatureLevel();
+    site.awaitLeader();
     timeline.runUntilCalm();
   }
 

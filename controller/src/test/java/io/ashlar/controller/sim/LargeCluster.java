@@ -8,6 +8,7 @@ import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.orchestrator.Workload;
 import io.ashlar.controller.orchestrator.Workloads;
 import io.ashlar.controller.state.RecordCodec;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -90,7 +91,7 @@ final class LargeCluster {
       members.add(new Member(replica, node, "default", replica, ReplicaState.EMPTY, 0, 0));
     }
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             name,
             VOLUME_BYTES,
             copies - 1,

@@ -7,7 +7,6 @@ import io.ashlar.controller.internal.status.Finding;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -28,9 +27,6 @@ final class LinkFaultsTest {
     IntStream.range(0, 3).forEach(_ -> addNode());
     timeline.run(Duration.ofMinutes(1));
     pass(30);
-    assertThat(world.controllers.any().cluster().volumes().allows(Feature.LINK_REPORTS))
-        .as("the coordinator gets advice from its start")
-        .isTrue();
     claim.wantsPod = true;
     world.claims.add(claim);
     pass(30);

@@ -7,6 +7,7 @@ import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.backup.TestScheduleSpecs;
 import io.ashlar.controller.state.backup.internal.MirrorRecord;
 import io.ashlar.controller.state.backup.internal.MirrorSpec;
 import io.ashlar.controller.store.ClusterStore.Collection;
@@ -46,7 +47,7 @@ final class MirrorSide {
 
   void schedule(boolean group, boolean suspend) {
     ScheduleSpec spec =
-        new ScheduleSpec(
+        TestScheduleSpecs.of(
             "@every %ds".formatted(interval.toSeconds()),
             "",
             ModelSite.TARGET,

@@ -125,6 +125,7 @@ final class ModelControllers {
               agents.get(),
               channels,
               replaceGrace,
+              world.featureLevel,
               claimObjects,
               environment,
               resources);

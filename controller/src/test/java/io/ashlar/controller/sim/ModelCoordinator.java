@@ -226,7 +226,7 @@ final class ModelCoordinator {
       serving = true;
       return;
     }
-    if (!silent.isEmpty() && !mayEvict(silent, faulty)) {
+    if ((!silent.isEmpty() && !mayEvict(silent, faulty)) || awaitsHungDisk(faulty)) {
       reload = true;
       return;
     }
@@ -276,8 +276,7 @@ final class ModelCoordinator {
 
   /** Whether no work waits that an eviction could let proceed. */
   private boolean isIdle() {
-    return view.hasAdvice()
-        && !view.getAdvice().getOperationWaits()
+    return !view.getAdvice().getOperationWaits()
         && sealedEpoch == membership.epoch()
         && !snapshotWaits
         && membership.rollback() == 0
@@ -294,9 +293,27 @@ final class ModelCoordinator {
     return inSync().stream().filter(it -> !faulty.contains(it)).map(Member::node).distinct().count()
             > 1
         || (copiesToWrite() == 1 && (generation.isPresent() || snapshotWaits))
-        || !view.hasAdvice()
         || silent.stream()
             .allMatch(it -> view.getAdvice().getFaultyList().contains(it.node().value()));
+  }
+
+  /** A replica on a hung disk stays in sync while its eviction would let no work proceed. */
+  private boolean awaitsHungDisk(List<Member> faulty) {
+    return !faulty.isEmpty()
+        && faulty.stream().allMatch(this::isOnHungDisk)
+        && inSync().size() - faulty.size() < copiesToWrite()
+        && !view.getAdvice().getOperationWaits()
+        && membership.members().stream().noneMatch(it -> !it.inSync() && reach(it).isPresent());
+  }
+
+  private boolean isOnHungDisk(Member member) {
+    return isConnected(member)
+        && world
+            .nodes
+            .get(member.node())
+            .find(volume.id, member)
+            .filter(it -> it.pool.hungSinceNanos.isPresent())
+            .isPresent();
   }
 
   private boolean canAvoid(Member member) {

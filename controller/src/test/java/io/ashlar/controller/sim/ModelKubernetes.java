@@ -133,7 +133,8 @@ final class ModelKubernetes
                     cordoned.contains(id),
                     true,
                     quarantined.contains(id),
-                    labels(node)));
+                    labels(node),
+                    ""));
   }
 
   private Map<String, String> labels(ModelNode node) {

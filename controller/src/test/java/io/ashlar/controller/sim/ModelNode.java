@@ -23,7 +23,6 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.DiskClass;
-import io.ashlar.model.internal.Feature;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -362,7 +361,7 @@ final class ModelNode {
         report.addLinks(LinkMapping.message(peer.id.value(), quality));
       }
     }
-    if (report.getLinksCount() > 0 && Feature.CAUSE_REPORTS.enabledAt(world.featureLevel)) {
+    if (report.getLinksCount() > 0) {
       world.records().stream()
           .filter(this::isConnected)
           .forEach(it -> report.addConnectedVolumes(it.id().value()));

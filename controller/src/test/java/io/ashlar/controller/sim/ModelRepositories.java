@@ -66,7 +66,24 @@ final class ModelRepositories implements NodeChannels {
   void addTarget(String name, Bucket bucket, boolean readOnly) {
     String url = "file:///" + urls.computeIfAbsent(bucket, _ -> urls.size());
     byUrl.computeIfAbsent(url, _ -> new Route(bucket, new ModelMovers(site.world, bucket.content)));
-    TargetSpec spec = new TargetSpec(url, "", "", "", "", "", false, false, readOnly, false, 60);
+    TargetSpec spec =
+        new TargetSpec(
+            url,
+            "",
+            "",
+            "",
+            "",
+            "",
+            false,
+            false,
+            readOnly,
+            false,
+            60,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     site.call(() -> new Targets(site.backups()).put(name, spec));
   }
 

@@ -120,7 +120,23 @@ final class ModelSite {
 
   void addTarget() {
     TargetSpec spec =
-        new TargetSpec("file:///backup", "", "", "", "", "", false, false, false, false, 60);
+        new TargetSpec(
+            "file:///backup",
+            "",
+            "",
+            "",
+            "",
+            "",
+            false,
+            false,
+            false,
+            false,
+            60,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     call(() -> new Targets(backups()).put(TARGET, spec));
   }
 
@@ -205,15 +221,11 @@ final class ModelSite {
             });
   }
 
-  void awaitFeatureLevel() {
+  void awaitLeader() {
     await(
-        "the newest feature level",
+        "a leader that has heard the nodes",
         () ->
-            world
-                .controllers
-                .leader()
-                .filter(it -> it.cluster().volumes().allowsLevel(world.featureLevel))
-                .isPresent());
+            world.controllers.leader().filter(it -> it.cluster().nodes().haveSpoken()).isPresent());
   }
 
   void restartController() {

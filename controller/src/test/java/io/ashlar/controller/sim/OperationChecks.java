@@ -7,7 +7,6 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -100,7 +99,7 @@ final class OperationChecks {
                 }
               }
             });
-    if (allowsReversal()
+    if (storeResponds()
         && Rewind.unfinished(volume).isPresent()
         && Rewind.members(volume, site::find).stream()
             .allMatch(it -> Rewind.safetySnapshotOf(it).isPresent())) {
@@ -112,13 +111,9 @@ final class OperationChecks {
     return rewind.failure().contains("by force");
   }
 
-  private boolean allowsReversal() {
+  private boolean storeResponds() {
     return world.controllers.running().stream()
-        .anyMatch(
-            it ->
-                !world.store.down
-                    && world.store.failureRate == 0
-                    && it.cluster().volumes().allows(Feature.OPERATION_REVERSAL));
+        .anyMatch(it -> !world.store.down && world.store.failureRate == 0);
   }
 
   private void checkRead(VolumeId volume, Set<Long> tokens) {
@@ -137,7 +132,7 @@ final class OperationChecks {
 
   private void checkSwitch(VolumeRecord volume) {
     VolumeId id = volume.id();
-    if (world.truth(id).good().anyMatch(it -> it.node.up) || !allowsReversal()) {
+    if (world.truth(id).good().anyMatch(it -> it.node.up) || !storeResponds()) {
       availableNanos.put(id, world.loop.now());
     }
     if (site.workloads.bound.containsValue(id) && everBound.add(id)) {

@@ -350,7 +350,7 @@ final class OperationContractTest {
     lose(2);
     node(1).start();
     timeline.run(Duration.ofMinutes(1));
-    assertThat(lastResort()).isEqualTo("ashlar volume promote " + mirrored + " node1");
+    assertThat(lastResort()).isEqualTo("ashlar volume salvage " + mirrored + " node1");
     Administrator administrator = new Administrator(site, timeline);
     administrator.giveUp(mirrored);
     assertThat(lastResort()).isEqualTo("ashlar volume delete " + single);
@@ -382,7 +382,7 @@ final class OperationContractTest {
     lose(3);
     node(1).start();
     timeline.run(Duration.ofMinutes(1));
-    assertThat(lastResort()).isEqualTo("ashlar volume promote " + volume + " node1");
+    assertThat(lastResort()).isEqualTo("ashlar volume salvage " + volume + " node1");
     new Administrator(site, timeline).repair();
     assertThat(site.world.truth(volume).good())
         .hasSize(2)

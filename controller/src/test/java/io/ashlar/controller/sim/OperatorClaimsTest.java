@@ -8,7 +8,7 @@ import io.ashlar.controller.internal.restore.NamespacePlan.Action;
 import io.ashlar.controller.internal.restore.NamespacePlan.Step;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
-import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.backup.TestScheduleSpecs;
 import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.HelmOwnership;
 import io.ashlar.internal.labels.ClaimMetadata;
@@ -75,7 +75,7 @@ final class OperatorClaimsTest {
             new Schedules(site.backups())
                 .put(
                     "nightly",
-                    new ScheduleSpec(
+                    TestScheduleSpecs.of(
                         "@daily", "", ModelSite.TARGET, "", "", List.of("*"), true, 7, false)));
     timeline.run(site.untilMidnight());
     timeline.runUntilCalm();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.state.VolumeSnapshot;
-import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.backup.TestScheduleSpecs;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +55,7 @@ final class PodGroupsTest {
             schedules()
                 .put(
                     "regular",
-                    new ScheduleSpec(cron, "", to, "", "", List.of("*"), false, 9, false)));
+                    TestScheduleSpecs.of(cron, "", to, "", "", List.of("*"), false, 9, false)));
   }
 
   private void pass(int seconds) {

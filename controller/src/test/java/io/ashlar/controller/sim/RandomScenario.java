@@ -4,7 +4,6 @@ import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.Exclusion;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +72,7 @@ final class RandomScenario {
     timeline = run.timeline;
     run.everyRound(this::checkRound);
     users = new Users(world, timeline, POOL_BYTES / world.pick(List.of(2, 3, 10)));
-    users.withMembers = seed % 3 == 0 && world.featureLevel == FeatureLevel.SUPPORTED;
+    users.withMembers = seed % 3 == 0;
     world.kubernetes.controlPlane = seed % 4 == 0 ? Set.of(new NodeId("node1")) : Set.of();
     faults = run.faults;
     administrator = run.administrator;

@@ -114,7 +114,7 @@ final class RepairTest {
                                 : NodeStatsReply.getDefaultInstance())));
     site.addTwoNodes();
     site.restartController();
-    site.awaitFeatureLevel();
+    site.awaitLeader();
     VolumeRequest request =
         VolumeRequest.of(
             "files", SizeRange.atLeast(ModelSite.GIB), EXT4, Map.of("ashlar.io/replicas", "2"));

@@ -7,8 +7,8 @@ import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.state.backup.internal.MirrorRecord;
 import io.ashlar.controller.state.backup.internal.MirrorRecord.Phase;
 import io.ashlar.controller.state.backup.internal.MirrorSpec;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -67,7 +67,7 @@ final class RoleScenario {
     east.interval = INTERVAL;
     west.interval = INTERVAL;
     if (random.nextInt(6) == 0) {
-      anySide().site.world.featureLevel = Feature.MIRRORS.level();
+      anySide().site.world.featureLevel = FeatureLevel.MINIMUM;
     }
     checks = new RoleChecks(target, east);
     List.of(run.site, second).forEach(ModelSite::addTwoNodes);
@@ -352,10 +352,9 @@ final class RoleScenario {
       checks.firstWriteSince.put(claim, token);
       boolean backedUp = awaitBackupOf(token);
       side.await("a report of the claim without backups", MirrorRecord::stuck);
-      boolean declares = Feature.MIRROR_MEMBERS.enabledAt(side.site.world.featureLevel);
-      boolean reads = Feature.MIRROR_MEMBERS.enabledAt(other(side).site.world.featureLevel);
+
       judge();
-      if (backedUp && declares && reads && side == checks.lastWriter) {
+      if (backedUp && side == checks.lastWriter) {
         checks.members.add(claim);
       }
     }

@@ -3,7 +3,7 @@ package io.ashlar.controller.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.backup.Schedules;
-import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.backup.TestScheduleSpecs;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -55,7 +55,7 @@ final class ScheduleRacesTest {
             new Schedules(site.backups())
                 .put(
                     "nightly",
-                    new ScheduleSpec(
+                    TestScheduleSpecs.of(
                         "@daily", "", ModelSite.TARGET, "", "", List.of("db*"), false, 1, false)));
     SimStore.Backup old = site.world.store.backup();
     for (int night = 0; night < 2; night++) {

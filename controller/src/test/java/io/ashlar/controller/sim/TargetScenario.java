@@ -72,7 +72,7 @@ final class TargetScenario {
   }
 
   void run() {
-    site.awaitFeatureLevel();
+    site.awaitLeader();
     targets.set(targets.home, new Bucket());
     volumes.add(site.provision(CLAIM, Map.of(FROM, targets.home)));
     selection.add(grouped ? "db-*" : site.record(volume()).spec().name());
@@ -395,7 +395,7 @@ final class TargetScenario {
     other.world.loop.advance(site.world.loop.since(0));
     timeline.add(other.world);
     rehearsal = Optional.of(other);
-    other.awaitFeatureLevel();
+    other.awaitLeader();
     other.addTarget();
     VolumeId copy = other.provision(CLAIM, Map.of(POINT, own));
     var _ = other.write(copy);

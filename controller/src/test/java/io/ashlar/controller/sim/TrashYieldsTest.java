@@ -27,7 +27,7 @@ final class TrashYieldsTest {
   @BeforeEach
   void install() {
     run.timeline.runUntilCalm();
-    site.awaitFeatureLevel();
+    site.awaitLeader();
   }
 
   private ModelClaim claim(String name, int replicas, long storedBytes) {

@@ -69,7 +69,7 @@ final class World {
   /** Off while a test plants a record that an earlier release has left. */
   boolean validatesRecords = true;
 
-  /** What the nodes support. */
+  /** What the daemons that start from now on support. */
   int featureLevel = FeatureLevel.SUPPORTED;
 
   /** Gives each new node its other disk classes. */

@@ -11,7 +11,6 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
-import io.ashlar.model.Version;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class CountersTest {
   private static VolumeRecord volume(int lastNumber, int... numbers) {
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "v",
             4096,
             0,
@@ -64,14 +63,5 @@ final class CountersTest {
     assertThat(SnapshotIds.parse(SnapshotIds.of(volume.id(), Snapshot.NUMBER_MAX))).isPresent();
     assertThatThrownBy(() -> Counters.nextSnapshotNumber(volume))
         .hasMessageContaining("used all its snapshot numbers");
-  }
-
-  @Test
-  void onlyRaisingACounterPastTheBoundOfEarlierReleasesNeedsTheirUpgrade() {
-    VolumeRecord young = volume(0);
-    VolumeRecord past = young.withMembership(young.membership().withEpoch(Version.RESERVE_EPOCH));
-    assertThat(Counters.widens(Optional.of(young), past)).isTrue();
-    assertThat(Counters.widens(Optional.of(past), numbered(past, Address.TAG_MAX))).isFalse();
-    assertThat(Counters.widens(Optional.of(young), numbered(young, Address.TAG_MAX + 2))).isTrue();
   }
 }

@@ -24,7 +24,7 @@ final class RecordCodecTest {
   void aRecordWithEverythingComesBackEqual() {
     VolumeUse use = new VolumeUse(false, "ext4", "SINGLE_NODE_WRITER");
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "pvc-ü",
             1L << 40,
             2,
@@ -55,7 +55,7 @@ final class RecordCodecTest {
   void aRecordFromBeforeEncryptionIsOfAPlainVolume() {
     RecordCodec<VolumeRecord> codec = new RecordCodec<>(VolumeRecord.class);
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "pvc",
             4096,
             0,
@@ -83,7 +83,7 @@ final class RecordCodecTest {
         "uses":[{"block":false,"fsType":"ext4","accessMode":"SINGLE_NODE_WRITER"}]}\
         """;
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "pvc",
             4096,
             1,
@@ -101,7 +101,7 @@ final class RecordCodecTest {
   @Test
   void aGrownVolumeIsStoredAsBefore() {
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "pvc",
             4096,
             1,

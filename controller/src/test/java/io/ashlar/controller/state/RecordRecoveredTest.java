@@ -23,7 +23,7 @@ final class RecordRecoveredTest {
 
   private static VolumeRecord old() {
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "pvc",
             SIZE,
             0,
@@ -40,7 +40,17 @@ final class RecordRecoveredTest {
 
   private static Copy copy(long sizeBytes, long mappedBytes) {
     return new Copy(
-        NODE, 1, 1, 9, sizeBytes, mappedBytes, true, new View(9, List.of(1L), 5, 1), List.of());
+        NODE,
+        1,
+        1,
+        9,
+        sizeBytes,
+        mappedBytes,
+        true,
+        new View(9, List.of(1L), 5, 1),
+        List.of(),
+        "",
+        Optional.empty());
   }
 
   private static VolumeRecord recovered(VolumeRecord old, Copy copy, Snapshot... snapshots) {

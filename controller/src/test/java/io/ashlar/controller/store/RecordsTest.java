@@ -9,6 +9,7 @@ import io.ashlar.controller.state.Indexed;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.embedded.EmbeddedStore;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.StoredAs;
 import io.ashlar.testing.Eventually;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class RecordsTest {
   record Thing(
       @StoredAs("owner") String owner,
       @StoredAs("parts") List<Part> parts,
-      @StoredAs(value = "note", since = 2) Optional<String> note)
+      @StoredAs(value = "note", since = FeatureLevel.SUPPORTED) Optional<String> note)
       implements Indexed {
     @Override
     public Set<String> indexTerms() {
@@ -41,7 +42,7 @@ final class RecordsTest {
 
   private ClusterStore store;
   private Records<Thing> records;
-  private int level = 1;
+  private int level = FeatureLevel.MINIMUM;
 
   @BeforeEach
   void open(@TempDir Path folder) {
@@ -98,10 +99,11 @@ final class RecordsTest {
   void aNewFieldIsWrittenOnlyAtItsFeatureLevel() {
     Versioned<Thing> plain = records.create("a", thing("x")).orElseThrow();
     Thing noted = new Thing("x", List.of(), Optional.of("hello"));
-    assertThatThrownBy(() -> records.swap(plain, noted)).hasMessageContaining("feature level 2");
+    assertThatThrownBy(() -> records.swap(plain, noted))
+        .hasMessageContaining("feature level " + FeatureLevel.SUPPORTED);
     assertThat(stored("a")).doesNotContain("note");
 
-    level = 2;
+    level = FeatureLevel.SUPPORTED;
     records.swap(plain, noted);
     assertThat(stored("a")).contains("hello");
   }

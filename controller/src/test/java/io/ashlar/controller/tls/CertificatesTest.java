@@ -11,8 +11,10 @@ import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.controller.csi.StatusMapper;
+import io.ashlar.controller.internal.trust.ClusterTrust;
 import io.ashlar.controller.nodes.CertificatesService;
 import io.ashlar.controller.nodes.ControlServer;
+import io.ashlar.controller.nodes.Trust;
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.grpc.Channels;
@@ -59,9 +61,12 @@ final class CertificatesTest {
   void serve() throws Exception {
     CertificatesService certificates =
         new CertificatesService(
-            authority,
-            token -> token.equals(TOKEN) ? Optional.of(new NodeId("n1")) : Optional.empty(),
-            Instant::now);
+            ClusterTrust.fixed(
+                new Trust(
+                    authority,
+                    token ->
+                        token.equals(TOKEN) ? Optional.of(new NodeId("n1")) : Optional.empty()),
+                Instant::now));
     server =
         new ControlServer(
             new InetSocketAddress("127.0.0.1", 0),

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class FeatureNegotiationTest {
+  private static final int OLD = FeatureLevel.MINIMUM;
+  private static final int NEW = FeatureLevel.SUPPORTED;
+
   private ClusterStore store;
   private Records<NodeRecord> nodes;
   private Records<ControllerRecord> controllers;
@@ -34,7 +37,7 @@ final class FeatureNegotiationTest {
     store = new EmbeddedStore(folder.resolve("db"));
     nodes = new Records<>(store, Collection.NODES, NodeRecord.class);
     controllers = new Records<>(store, Collection.CONTROLLERS, ControllerRecord.class);
-    gate = new FeatureGate(store);
+    gate = new FeatureGate(store, OLD, 0);
   }
 
   @AfterEach
@@ -57,65 +60,67 @@ final class FeatureNegotiationTest {
 
   private FeatureNegotiation controller(String name, int maxLevel) {
     controllers.create(name, new ControllerRecord(name, "a:1", 1));
-    return new FeatureNegotiation(gate, nodes, controllers, Optional.of(name), maxLevel);
+    return new FeatureNegotiation(
+        gate, nodes, controllers, Optional.of(name), maxLevel, Duration.ZERO, System::nanoTime);
   }
 
   @Test
   void risesWithTheLastNodeAndThenRefusesOlderOnes() {
-    FeatureNegotiation only = controller("a", 2);
+    FeatureNegotiation only = controller("a", NEW);
     only.step();
-    register("n1", 2);
-    register("n2", 1);
+    register("n1", NEW);
+    register("n2", OLD);
     only.step();
-    assertThat(gate.level()).isEqualTo(1);
+    assertThat(gate.level()).isEqualTo(OLD);
     assertThat(only.waitingFor()).containsExactly("node n2 runs an older release");
 
-    register("n2", 2);
+    register("n2", NEW);
     only.step();
-    assertThat(new FeatureGate(store).level()).isEqualTo(2);
-    assertThatThrownBy(() -> register("n2", 1)).hasMessageContaining("upgrade the node");
+    assertThat(new FeatureGate(store, NEW, 0).level()).isEqualTo(NEW);
+    assertThatThrownBy(() -> register("n2", OLD)).hasMessageContaining("upgrade the node");
   }
 
   @Test
   void aNodeThatRestartedThroughAnotherControllerIsUnknown() {
-    register("n1", 2);
+    register("n1", NEW);
     record("n1", 99);
-    controller("a", 2).step();
-    assertThat(gate.level()).isEqualTo(1);
+    controller("a", NEW).step();
+    assertThat(gate.level()).isEqualTo(OLD);
   }
 
   @Test
   void oneHoldingControllerHoldsTheCluster() {
-    register("n1", 2);
-    FeatureNegotiation free = controller("a", 2);
-    controller("b", 1).step();
+    register("n1", NEW);
+    FeatureNegotiation free = controller("a", NEW);
+    controller("b", OLD).step();
     free.step();
-    assertThat(gate.level()).isEqualTo(1);
+    assertThat(gate.level()).isEqualTo(OLD);
 
-    controller("b", 2).step();
-    assertThat(gate.level()).isEqualTo(2);
+    controller("b", NEW).step();
+    assertThat(gate.level()).isEqualTo(NEW);
   }
 
   @Test
   void aRolledBackControllerInheritsNoVote() {
-    register("n1", 2);
-    FeatureNegotiation newer = controller("a", 2);
-    controller("b", 2).step();
+    register("n1", NEW);
+    FeatureNegotiation newer = controller("a", NEW);
+    controller("b", NEW).step();
     controllers.update("b", ControllerRecord::next);
     newer.step();
-    assertThat(gate.level()).isEqualTo(1);
+    assertThat(gate.level()).isEqualTo(OLD);
   }
 
   @Test
   void aControllerRefusesAClusterBeyondItsRelease() {
     gate.swap(gate.read(), new FeatureRecord(FeatureLevel.SUPPORTED + 1, List.of()));
-    assertThatThrownBy(() -> new FeatureGate(store)).hasMessageContaining("run the newer release");
+    assertThatThrownBy(() -> new FeatureGate(store, NEW, 0))
+        .hasMessageContaining("run the newer release");
   }
 
   private FeatureNegotiation soakingController(String name) {
     controllers.create(name, new ControllerRecord(name, "a:1", 1));
     return new FeatureNegotiation(
-        gate, nodes, controllers, Optional.of(name), 3, Duration.ofHours(1), () -> nanos);
+        gate, nodes, controllers, Optional.of(name), NEW, Duration.ofHours(1), () -> nanos);
   }
 
   private int levelAfter(int minutes, FeatureNegotiation... running) {
@@ -129,64 +134,48 @@ final class FeatureNegotiationTest {
   }
 
   @Test
-  void theSoakBeginsWithTheLastNodeAndCoversSeveralLevels() {
-    register("n1", 3);
-    register("n2", 1);
+  void theSoakBeginsWithTheLastNode() {
+    register("n1", NEW);
+    register("n2", OLD);
     FeatureNegotiation only = soakingController("a");
-    assertThat(levelAfter(120, only)).isEqualTo(1);
-    register("n2", 3);
-    assertThat(levelAfter(59, only)).isEqualTo(1);
+    assertThat(levelAfter(120, only)).isEqualTo(OLD);
+    register("n2", NEW);
+    assertThat(levelAfter(59, only)).isEqualTo(OLD);
     assertThat(only.waitingFor()).singleElement().asString().contains("soak time", "1 min");
-    assertThat(levelAfter(2, only)).isEqualTo(3);
-  }
-
-  @Test
-  void aNewClusterDoesNotSoakEvenIfItsSecondControllerStartsLate() {
-    FeatureNegotiation first = soakingController("a");
-    register("n1", 3);
-    assertThat(levelAfter(3, first, soakingController("b"))).isEqualTo(3);
-  }
-
-  @Test
-  void onlyANewClusterAnnouncesTheLevelThatItIsRisingTo() {
-    FeatureNegotiation first = soakingController("a");
-    register("n1", 3);
-    assertThat(gate.pendingInitialLevel()).isEqualTo(3);
-    assertThat(levelAfter(3, first)).isEqualTo(3);
-    assertThat(gate.pendingInitialLevel()).isZero();
-
-    var _ = controller("upgraded", 7);
-    assertThat(gate.pendingInitialLevel()).isZero();
+    assertThat(levelAfter(2, only)).isEqualTo(NEW);
   }
 
   @Test
   void theSoakBeginsWithTheLastController() {
-    register("n1", 3);
+    register("n1", NEW);
     controllers.create("b", new ControllerRecord("b", "b:1", 1)); // too old to vote
     FeatureNegotiation first = soakingController("a");
-    assertThat(levelAfter(120, first)).isEqualTo(1);
+    assertThat(levelAfter(120, first)).isEqualTo(OLD);
     FeatureNegotiation second = soakingController("b");
-    assertThat(levelAfter(59, first, second)).isEqualTo(1);
-    assertThat(levelAfter(3, first, second)).isEqualTo(3);
+    assertThat(levelAfter(59, first, second)).isEqualTo(OLD);
+    assertThat(levelAfter(3, first, second)).isEqualTo(NEW);
   }
 
   @Test
   void anotherNodeReleaseRepeatsTheSoakButARestartDoesNot() {
-    register("n1", 2);
+    register("n1", NEW);
     FeatureNegotiation only = soakingController("a");
-    assertThat(levelAfter(50, only)).isEqualTo(1);
-    register("n1", 3);
-    assertThat(levelAfter(50, only)).isEqualTo(1);
+    assertThat(levelAfter(50, only)).isEqualTo(OLD);
+    register("n1", OLD);
+    only.step();
+    register("n1", NEW);
+    assertThat(levelAfter(50, only)).isEqualTo(OLD);
     record("n1", 99);
-    assertThat(levelAfter(20, only)).isEqualTo(1);
-    register("n1", 3);
-    assertThat(levelAfter(1, only)).isEqualTo(3);
+    assertThat(levelAfter(20, only)).isEqualTo(OLD);
+    register("n1", NEW);
+    assertThat(levelAfter(1, only)).isEqualTo(NEW);
   }
 
   @Test
-  void theChartNamesTheSupportedLevel() {
+  void theChartNamesTheLevels() {
     assertThat(Path.of("../deploy/helm/ashlar/Chart.yaml"))
         .content()
-        .contains("ashlar.io/supported-feature-level: \"" + FeatureLevel.SUPPORTED + '"');
+        .contains("ashlar.io/supported-feature-level: \"" + FeatureLevel.SUPPORTED + '"')
+        .contains("ashlar.io/minimum-feature-level: \"" + FeatureLevel.MINIMUM + '"');
   }
 }

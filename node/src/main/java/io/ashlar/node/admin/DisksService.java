@@ -31,21 +31,6 @@ public final class DisksService extends DisksGrpc.DisksImplBase {
   private final UnaryOperator<Disk> health;
   private final UnaryOperator<Disk> notes;
 
-  public DisksService(DiskChanges disks) {
-    this(DiskClasses.only(disks));
-  }
-
-  public DisksService(DiskClasses classes) {
-    this(classes, UnaryOperator.identity());
-  }
-
-  /**
-   * @param health adds to each listed disk
-   */
-  public DisksService(DiskClasses classes, UnaryOperator<Disk> health) {
-    this(classes, health, UnaryOperator.identity());
-  }
-
   /**
    * @param notes adds to a disk that was just added
    */

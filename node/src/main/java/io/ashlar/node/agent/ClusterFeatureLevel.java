@@ -27,7 +27,6 @@ public final class ClusterFeatureLevel {
 
   private final Path file;
   private volatile int level;
-  private volatile int newDiskLevel;
 
   /**
    * @throws RefusedException if the file is corrupt or names an unsupported level
@@ -61,13 +60,16 @@ public final class ClusterFeatureLevel {
     return level;
   }
 
-  /** A new node formats its disks before its first heartbeat has told it the level. */
-  public int forDisks() {
-    return Math.max(level, newDiskLevel);
+  /** Whether this release may open the disks. A new node does not know the level yet. */
+  public boolean isSufficient() {
+    return level >= FeatureLevel.MINIMUM;
   }
 
-  public void registeredAt(int announced) {
-    newDiskLevel = announced;
+  /** Waits for a controller whose cluster is at the minimum level or above. */
+  public synchronized void awaitSufficient() throws InterruptedException {
+    while (!isSufficient()) {
+      wait();
+    }
   }
 
   /**
@@ -81,6 +83,13 @@ public final class ClusterFeatureLevel {
           announced,
           FeatureLevel.SUPPORTED);
     }
+    if (announced < FeatureLevel.MINIMUM) {
+      if (!isSufficient()) {
+        RARE.warn(
+            "too_old", "event=feature_level_too_low reason=\"{}\"", FeatureLevel.tooOld(announced));
+      }
+      return;
+    }
     int next = Math.min(announced, FeatureLevel.SUPPORTED);
     if (next <= level) {
       return;
@@ -89,6 +98,7 @@ public final class ClusterFeatureLevel {
       SmallFile.replace(file, (next + "\n").getBytes(StandardCharsets.US_ASCII));
       LOG.info("event=feature_level_raised from={} to={}", level, next);
       level = next;
+      notifyAll();
     } catch (IOException failed) {
       RARE.warn(
           "not_stored",

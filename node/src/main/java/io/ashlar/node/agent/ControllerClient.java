@@ -65,7 +65,6 @@ public final class ControllerClient implements AutoCloseable {
   private final HeartbeatListener listener;
   private final CompletableFuture<String> clusterId = new CompletableFuture<>();
   private volatile Optional<AdoptRequest> claimedPool = Optional.empty();
-  private volatile int newDiskLevel;
 
   @GuardedBy("this")
   private final Map<String, ControllerConnection> connections = new TreeMap<>();
@@ -113,11 +112,6 @@ public final class ControllerClient implements AutoCloseable {
     this.reports = new Reports(registration, pools, peers, ages);
   }
 
-  /** Known with the cluster's id, and so before the first heartbeat's level. */
-  public int newDiskLevel() {
-    return newDiskLevel;
-  }
-
   private final class Reports implements ControllerConnection.Reports {
     private volatile RegisterRequest registration;
     private final Supplier<List<Pool>> pools;
@@ -159,7 +153,7 @@ public final class ControllerClient implements AutoCloseable {
       if (reply.hasClaimedPool()) {
         claimedPool = Optional.of(reply.getClaimedPool());
       }
-      newDiskLevel = reply.getNewDiskLevel();
+
       clusterId.complete(reply.getClusterId());
     }
 

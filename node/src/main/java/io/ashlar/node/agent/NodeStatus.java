@@ -8,7 +8,6 @@ import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -23,11 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeStatus implements HeartbeatListener {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStatus.class);
-
-  /** About two minutes of heartbeats with two controllers. */
-  static final int UNGATED_REPLIES_MAX = 240;
-
-  private final AtomicInteger ungatedReplies = new AtomicInteger();
   private final ClusterFeatureLevel featureLevel;
   private final VolumeProblems problems;
   private volatile Supplier<Map<VolumeId, String>> deadMounts = Map::of;
@@ -74,22 +68,11 @@ public final class NodeStatus implements HeartbeatListener {
     request.setInventoryVersion(inventoryVersion.getAsLong());
     return reply -> {
       featureLevel.raiseTo(FeatureLevel.ofWire(reply.getFeatureLevel()));
-      problems.featureLevel(featureLevel.current());
+
       if (sentAfterStart) {
-        updateReadiness(reason(reply));
+        updateReadiness(reply.getNotReadyReason());
       }
     };
-  }
-
-  /**
-   * A controller of the first release sends no level and does not check for resyncs. An upgrade
-   * replaces it soon, so its replies count only after a while.
-   */
-  private String reason(HeartbeatReply reply) {
-    boolean ungated = reply.getFeatureLevel() == 0 && reply.getNotReadyReason().isEmpty();
-    return ungated && ungatedReplies.incrementAndGet() < UNGATED_REPLIES_MAX
-        ? "waiting for an upgraded controller"
-        : reply.getNotReadyReason();
   }
 
   private synchronized void updateReadiness(String reason) {

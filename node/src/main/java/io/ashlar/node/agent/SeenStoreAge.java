@@ -32,13 +32,6 @@ public final class SeenStoreAge implements UnaryOperator<StoreAge> {
   private final Path file;
   private volatile StoreAge highest = StoreAge.getDefaultInstance();
 
-  /**
-   * @throws IOException if there is a file that cannot be read
-   */
-  public SeenStoreAge(Path file) throws IOException {
-    this(file, new Dependencies(System::nanoTime));
-  }
-
   /** The file changes every ten seconds, so its writes also probe the state directory. */
   public SeenStoreAge(Path file, Dependencies dependencies) throws IOException {
     this.dependencies = dependencies;

@@ -4,7 +4,6 @@ import io.ashlar.control.v1.VolumeProblem;
 import io.ashlar.control.v1.VolumeProblem.Kind;
 import io.ashlar.env.Clock;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,6 @@ public final class VolumeProblems {
   private static final Duration RETENTION = Duration.ofSeconds(75);
 
   private static final Duration SAMPLED_RETENTION = Duration.ofSeconds(3);
-  private static final Duration UNRECORDED_LOSS_RETENTION = Duration.ofMinutes(15);
 
   private record Report(VolumeProblem problem, long expiresAt) {}
 
@@ -35,14 +33,9 @@ public final class VolumeProblems {
 
   private final Map<VolumeId, Report> stalled = new ConcurrentSkipListMap<>();
   private final Map<VolumeId, Report> unverifiedTails = new ConcurrentSkipListMap<>();
-  private volatile Duration lossRetention = UNRECORDED_LOSS_RETENTION;
 
   public VolumeProblems(Clock clock) {
     this.clock = clock;
-  }
-
-  void featureLevel(int level) {
-    lossRetention = Feature.LOSS_RECORDS.enabledAt(level) ? RETENTION : UNRECORDED_LOSS_RETENTION;
   }
 
   void outOfSpace(VolumeId volume, String detail) {
@@ -64,7 +57,7 @@ public final class VolumeProblems {
   }
 
   void dataLost(VolumeId volume, String detail) {
-    dataLost.put(volume, report(problem(volume, Kind.DATA_LOST, detail), lossRetention));
+    dataLost.put(volume, report(problem(volume, Kind.DATA_LOST, detail), RETENTION));
   }
 
   void tailUnverified(VolumeId volume, String detail) {

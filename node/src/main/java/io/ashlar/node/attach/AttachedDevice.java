@@ -38,11 +38,6 @@ final class AttachedDevice implements BlockDevice {
   private long sessions;
   private boolean over;
 
-  /** Front-ends offer a {@code readOnly} one as such, and let nothing through that changes it. */
-  AttachedDevice(boolean readOnly) {
-    this(readOnly, Blocks.BLOCK_BYTES, Optional.empty());
-  }
-
   AttachedDevice(boolean readOnly, int sectorBytes, Optional<SpaceWait> spaceWait) {
     this.spaceWait = spaceWait;
     this.sectorBytes = sectorBytes;

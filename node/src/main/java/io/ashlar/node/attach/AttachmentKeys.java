@@ -18,7 +18,6 @@ import io.ashlar.seal.VolumeKey.Origin;
 import io.ashlar.sys.SecretMemory;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,15 +50,6 @@ public final class AttachmentKeys {
 
   /** Of the secrets that are kept: open for as long as they are. */
   private final Map<HeldKey, Integer> descriptors = new ConcurrentHashMap<>();
-
-  /**
-   * @param records where a key that was wrapped anew is noted: the controller
-   * @param keyFile for calls that bring no secrets
-   */
-  public AttachmentKeys(
-      DescriptorKeeper keeper, Consumer<RecordKeyRequest> records, Optional<Path> keyFile) {
-    this(keeper, records, new KeySources(keyFile, Optional.empty()), Optional.empty());
-  }
 
   /**
    * @param controller releases the data keys that the cluster key wraps

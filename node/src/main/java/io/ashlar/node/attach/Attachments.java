@@ -364,11 +364,6 @@ public final class Attachments implements AutoCloseable {
     }
   }
 
-  /** The volume's working device, if FUSE provides it. */
-  public Optional<FuseVolume> find(VolumeId volume) {
-    return findDevice(volume).filter(FuseVolume.class::isInstance).map(FuseVolume.class::cast);
-  }
-
   Optional<? extends ExposedDevice> findDevice(VolumeId volume) {
     Attachment current = attached.get(volume);
     return frontEnd
@@ -438,11 +433,6 @@ public final class Attachments implements AutoCloseable {
   /** Grows the device on a node whose front-end is FUSE. */
   public FuseVolume grow(VolumeId volume, long sizeBytes) throws IOException {
     return (FuseVolume) growDevice(volume, sizeBytes);
-  }
-
-  /** The volume's replicas have grown. Call on its loop. Returns at once. */
-  public void resized(VolumeId volume, long sizeBytes) {
-    var _ = growAfterReplicas(volume, sizeBytes);
   }
 
   /**

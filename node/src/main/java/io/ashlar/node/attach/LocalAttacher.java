@@ -4,7 +4,6 @@ import io.ashlar.control.v1.FormatState;
 import io.ashlar.control.v1.RecordFormatRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.model.VolumeId;
-import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.frontend.DeviceStalledException;
 import io.ashlar.node.frontend.ExposedDevice;
@@ -33,14 +32,6 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   private final Attachments attachments;
   private final PerLoop<VolumeLoop> loops;
   private final ControllerClient controller;
-
-  public LocalAttacher(
-      Attachments attachments,
-      Coordinators coordinators,
-      ControllerClient controller,
-      DataLoop loop) {
-    this(attachments, PerLoop.single(new VolumeLoop(loop, coordinators)), controller);
-  }
 
   public LocalAttacher(
       Attachments attachments, PerLoop<VolumeLoop> loops, ControllerClient controller) {

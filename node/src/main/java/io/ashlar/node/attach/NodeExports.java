@@ -27,11 +27,6 @@ public final class NodeExports implements Exports {
   private final PayloadPool pool;
   private final Timers timers;
 
-  public NodeExports(
-      Attachments attachments, ReplicaHost replicas, PayloadPool pool, Timers timers) {
-    this(attachments, new LocalReplicas(task -> timers.after(0, task), replicas), pool, timers);
-  }
-
   /**
    * @param timers the loop of the default pool, to which {@code pool} belongs
    */

@@ -53,10 +53,6 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
   private final Jobs jobs;
   private final FileSessions files;
 
-  public BackupAgentService(DataMover mover) {
-    this(mover, new Dependencies(System::nanoTime));
-  }
-
   public BackupAgentService(DataMover mover, Dependencies dependencies) {
     this.dependencies = dependencies;
     this.jobs = new Jobs(this::isStalled);

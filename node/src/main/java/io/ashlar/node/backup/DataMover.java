@@ -29,10 +29,8 @@ import io.ashlar.internal.progress.DependencyProblem;
 import io.ashlar.keys.KeySources;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.attach.AttachmentKeys;
 import io.ashlar.node.attach.Coordinators;
@@ -42,7 +40,6 @@ import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.node.mount.FileSystemKind;
-import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.seal.DataKey;
 import io.ashlar.seal.VolumeKey;
 import io.grpc.Status;
@@ -53,9 +50,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,35 +67,7 @@ public final class DataMover {
   private final FileSystemChecker checker;
   private Optional<PointDevices> devices = Optional.empty();
   private Optional<ScratchSpace> scratch = Optional.empty();
-  private IntSupplier featureLevel = () -> FeatureLevel.FIRST;
   private final Map<String, VolumeWriter> imports = new ConcurrentHashMap<>();
-
-  public DataMover(
-      Executor loop,
-      ReplicaHost replicas,
-      PerLoop<Coordinators> coordinators,
-      ControllerClient controller,
-      KeySources keys) {
-    this(
-        loop,
-        replicas,
-        coordinators,
-        controller,
-        keys,
-        (_, _, _) -> {
-          throw new IOException("this data mover has no devices");
-        });
-  }
-
-  public DataMover(
-      Executor loop,
-      ReplicaHost replicas,
-      PerLoop<Coordinators> coordinators,
-      ControllerClient controller,
-      KeySources keys,
-      FileSystemChecker checker) {
-    this(new LocalReplicas(loop, replicas), coordinators, controller, keys, checker);
-  }
 
   public DataMover(
       LocalReplicas replicas,
@@ -114,12 +81,6 @@ public final class DataMover {
     this.coordinators = coordinators;
     this.controller = controller;
     this.keys = keys;
-  }
-
-  /** Lets backups store what the cluster's feature level allows. Call before the first job. */
-  public DataMover following(IntSupplier level) {
-    featureLevel = level;
-    return this;
   }
 
   /** Lets it open backups and snapshots as devices. Call before the first job. */
@@ -140,8 +101,7 @@ public final class DataMover {
   }
 
   JobCredentials credentialsOf(JobSpec job) {
-    return new JobCredentials(
-        job.getTarget(), Feature.CREDENTIAL_RENEWAL.enabledAt(featureLevel.getAsInt()));
+    return new JobCredentials(job.getTarget());
   }
 
   Outcome run(JobSpec job, Meter meter, JobCredentials credentials, Dependencies dependencies) {
@@ -167,7 +127,6 @@ public final class DataMover {
         ObjectStore store = new ObservedTarget(credentials, dependencies, work::progress)) {
       Repository repository =
           TargetStores.repository(store, job.getTarget())
-              .atLevel(featureLevel.getAsInt())
               .caching(job.hasBackup() || job.hasDelete() ? documents : DocumentCache.NONE);
       if (job.hasBackup()) {
         Manifest made = backUp(repository, job.getBackup(), meter, work::progress);

@@ -18,13 +18,9 @@ final class JobCredentials {
   private boolean wanted;
   private long freshUntilNanos = System.nanoTime();
 
-  /**
-   * @param enabled whether the controllers respond to a request for credentials
-   */
-  JobCredentials(TargetAccess target, boolean enabled) {
+  JobCredentials(TargetAccess target) {
     current = target;
-    renewable =
-        enabled && !target.equals(withCredentials(target, TargetAccess.getDefaultInstance()));
+    renewable = !target.equals(withCredentials(target, TargetAccess.getDefaultInstance()));
   }
 
   synchronized TargetAccess current() {

@@ -50,10 +50,6 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
   /** Separate queues: a mount that waits for the server must not keep it from starting here. */
   private final VolumeTasks tasks = new VolumeTasks(Duration.ofSeconds(110));
 
-  public SharedNodeService(NodeService single, NodeShares shares) {
-    this(single, shares, Path.of("/dev/ashlar"));
-  }
-
   /**
    * @param deviceDir also holds the mount points of intermediate steps
    */

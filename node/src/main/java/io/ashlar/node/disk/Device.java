@@ -14,9 +14,6 @@ import java.util.regex.Pattern;
  * @param disk what it is a partition of
  */
 record Device(Path path, List<Path> links, List<String> holders, Optional<Path> disk) {
-  Device(Path path, List<Path> links, List<String> holders) {
-    this(path, links, holders, Optional.empty());
-  }
 
   Device {
     links = List.copyOf(links);

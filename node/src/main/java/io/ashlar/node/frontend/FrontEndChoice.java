@@ -1,6 +1,5 @@
 package io.ashlar.node.frontend;
 
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.frontend.KernelSupport.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,12 +22,7 @@ public record FrontEndChoice(FrontEndKind kind, boolean usable, String warning) 
    * @param probe called only as far as necessary, because it loads kernel modules
    */
   public static FrontEndChoice select(
-      Optional<FrontEndKind> override,
-      int featureLevel,
-      Function<FrontEndKind, KernelSupport> probe) {
-    if (!Feature.DRIVER_FRONT_ENDS.enabledAt(featureLevel)) {
-      return whileRollbackIsPossible(override, probe.apply(FrontEndKind.FUSE));
-    }
+      Optional<FrontEndKind> override, Function<FrontEndKind, KernelSupport> probe) {
     List<FrontEndKind> candidates = override.map(List::of).orElse(AUTOMATIC);
     FrontEndKind best = candidates.getLast();
     Level bestLevel = Level.UNUSABLE;
@@ -45,18 +39,5 @@ public record FrontEndChoice(FrontEndKind kind, boolean usable, String warning) 
       }
     }
     return new FrontEndChoice(best, bestLevel != Level.UNUSABLE, String.join("; ", problems));
-  }
-
-  private static FrontEndChoice whileRollbackIsPossible(
-      Optional<FrontEndKind> override, KernelSupport fuse) {
-    List<String> problems = new ArrayList<>();
-    if (fuse.level() != Level.FULL) {
-      problems.add("fuse: " + fuse.problem());
-    }
-    if (override.map(kind -> kind != FrontEndKind.FUSE).orElse(!problems.isEmpty())) {
-      problems.add("nbd and ublk need cluster feature level 2: finish the upgrade");
-    }
-    return new FrontEndChoice(
-        FrontEndKind.FUSE, fuse.level() != Level.UNUSABLE, String.join("; ", problems));
   }
 }

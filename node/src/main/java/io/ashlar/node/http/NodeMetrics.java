@@ -251,11 +251,6 @@ public final class NodeMetrics {
         Tags.empty());
   }
 
-  /** Called on the loop. */
-  public void observeResyncs(ResyncBudget budget) {
-    observeResyncs(DiskClass.DEFAULT, budget);
-  }
-
   /** Called on the pool's loop. */
   public void observeResyncs(String diskClass, ResyncBudget budget) {
     resyncsActive.put(diskClass, budget.active());

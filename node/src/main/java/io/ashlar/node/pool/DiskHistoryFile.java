@@ -1,7 +1,6 @@
 package io.ashlar.node.pool;
 
 import io.ashlar.guard.RareLog;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,14 +12,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link DiskHistory} current, and stores it once the feature level allows. The node
- * works without the file, so a failure to read or write it is only logged. Thread-safe; blocking.
+ * Keeps the {@link DiskHistory} current, and stores it. The node works without the file, so a
+ * failure to read or write it is only logged. Thread-safe; blocking.
  */
 final class DiskHistoryFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskHistoryFile.class);
@@ -29,15 +27,13 @@ final class DiskHistoryFile implements AutoCloseable {
   private static final int INTERVALS_PER_READ = 30;
 
   private final Path file;
-  private final IntSupplier featureLevel;
   private final Map<Long, Path> open = new ConcurrentHashMap<>();
   private final CountDownLatch closed = new CountDownLatch(1);
   private DiskHistory stored;
   private DiskHistory now;
 
-  DiskHistoryFile(Path file, IntSupplier featureLevel) {
+  DiskHistoryFile(Path file) {
     this.file = file;
-    this.featureLevel = featureLevel;
     this.stored = read(file);
     this.now = stored;
   }
@@ -71,9 +67,7 @@ final class DiskHistoryFile implements AutoCloseable {
 
   synchronized void change(UnaryOperator<DiskHistory> step) {
     now = step.apply(now);
-    if (now.equals(stored)
-        || !Feature.DISK_HISTORY.enabledAt(featureLevel.getAsInt())
-        || closed.getCount() == 0) {
+    if (now.equals(stored) || closed.getCount() == 0) {
       return;
     }
     try {
@@ -96,7 +90,7 @@ final class DiskHistoryFile implements AutoCloseable {
         if (i % INTERVALS_PER_READ == 0) {
           open.forEach(this::refresh);
         }
-        change(UnaryOperator.identity()); // the feature level may have risen
+        change(UnaryOperator.identity()); // repeats a write that has failed
       }
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();

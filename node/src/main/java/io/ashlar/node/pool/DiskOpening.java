@@ -7,7 +7,6 @@ import io.ashlar.disk.KeptMemory;
 import io.ashlar.disk.internal.DiskLabel;
 import io.ashlar.internal.quarantine.CrashHistory;
 import io.ashlar.internal.quarantine.Culprit;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
 import io.ashlar.net.DataLoop;
@@ -107,21 +106,6 @@ public final class DiskOpening {
   private int pools = 1;
 
   private CrashHistory crashes = CrashHistory.EMPTY;
-
-  /**
-   * @param payloads used exclusively until {@link #open} returns, then owned by the loop
-   * @param memory for write-back buffers; the caller keeps ownership
-   */
-  public DiskOpening(
-      Path stateDir,
-      DiskSettings settings,
-      Owner owner,
-      LongSupplier random,
-      PayloadPool payloads,
-      DataLoop loop,
-      Optional<KeptMemory> memory) {
-    this(stateDir, settings, owner, random, payloads, loop, memory, () -> FeatureLevel.SUPPORTED);
-  }
 
   /**
    * @param featureLevel the cluster's, which decides what disks and the state directory may hold
@@ -233,20 +217,8 @@ public final class DiskOpening {
     return crashes.isQuarantined(Culprit.disk(owner.pool(), disk));
   }
 
-  /** Whether the located class has never had a disk here. */
-  public boolean isNew() {
-    return plan.found().isEmpty()
-        && files.known().ids().isEmpty()
-        && files.known().orders().removed().isEmpty();
-  }
-
-  /** The located paths that are formatted if they are blank. */
-  public List<Path> freshPaths() {
-    return plan.fresh();
-  }
-
   private void locate(Optional<Discovery> shared) throws IOException {
-    files = PoolFiles.read(stateDir, loop, featureLevel);
+    files = PoolFiles.read(stateDir, loop);
     DeviceAdoption adoption =
         new DeviceAdoption(settings, files.history().current(), files.roster().known().isPresent());
     discovery = shared.isPresent() ? shared.get() : Discovery.of(settings, adoption, this::look);

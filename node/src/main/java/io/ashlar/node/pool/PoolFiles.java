@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /** What the state directory says of one pool at a start. */
@@ -19,8 +18,7 @@ record PoolFiles(
   private static final String HISTORY = "disk-history";
 
   /** Blocking. The directory need not exist. */
-  static PoolFiles read(Path directory, DataLoop loop, IntSupplier featureLevel)
-      throws IOException {
+  static PoolFiles read(Path directory, DataLoop loop) throws IOException {
     DiskOrdersFile orders = DiskOrdersFile.open(directory.resolve(ClassDirectories.ORDERS));
     Path file = directory.resolve(ClassDirectories.ROSTER);
     RosterFile roster = RosterFile.open(file, loop);
@@ -31,7 +29,7 @@ record PoolFiles(
       Files.delete(file);
       roster = RosterFile.open(file, loop);
     }
-    DiskHistoryFile history = new DiskHistoryFile(directory.resolve(HISTORY), featureLevel);
+    DiskHistoryFile history = new DiskHistoryFile(directory.resolve(HISTORY));
     return new PoolFiles(
         orders,
         roster,

@@ -48,10 +48,6 @@ public final class CatalogService extends CatalogGrpc.CatalogImplBase implements
     T run() throws IOException;
   }
 
-  public CatalogService(NodeDisks disks, DataLoop loop) {
-    this(() -> Map.of(disks, loop), loop);
-  }
-
   /**
    * @param pools each with its loop. The catalog is on the disks of all.
    */

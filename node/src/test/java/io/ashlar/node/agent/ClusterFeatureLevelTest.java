@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,5 +67,24 @@ final class ClusterFeatureLevelTest {
       Path file = Files.write(dir.resolve("level"), bytes);
       assertThatThrownBy(() -> new ClusterFeatureLevel(file)).hasMessageContaining("is corrupt");
     }
+  }
+
+  @Test
+  void aNodeOfAnOlderClusterWaitsForTheMinimumAndWritesNothing() throws Exception {
+    Path file = Files.writeString(dir.resolve("level"), "5\n");
+    ClusterFeatureLevel level = new ClusterFeatureLevel(file);
+    FutureTask<Integer> opening =
+        new FutureTask<>(
+            () -> {
+              level.awaitSufficient();
+              return level.current();
+            });
+    Thread.startVirtualThread(opening);
+    level.raiseTo(FeatureLevel.MINIMUM - 1);
+    assertThat(level.isSufficient()).isFalse();
+    assertThat(file).hasContent("5");
+
+    level.raiseTo(FeatureLevel.MINIMUM);
+    assertThat(opening.get(1, TimeUnit.MINUTES)).isEqualTo(FeatureLevel.MINIMUM);
   }
 }

@@ -7,6 +7,7 @@ import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.VolumeProblem;
 import io.ashlar.control.v1.VolumeProblem.Kind;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,7 +37,11 @@ final class NodeStatusTest {
   private void beat(String reason) {
     status
         .sending(HeartbeatRequest.newBuilder())
-        .accept(HeartbeatReply.newBuilder().setFeatureLevel(1).setNotReadyReason(reason).build());
+        .accept(
+            HeartbeatReply.newBuilder()
+                .setFeatureLevel(FeatureLevel.MINIMUM)
+                .setNotReadyReason(reason)
+                .build());
   }
 
   private List<VolumeProblem> reported() {
@@ -61,9 +66,9 @@ final class NodeStatusTest {
   void aHeartbeatSentBeforeTheStartRaisesTheLevelButNotReadiness() {
     Consumer<HeartbeatReply> early = status.sending(HeartbeatRequest.newBuilder());
     status.started(Map::of);
-    early.accept(HeartbeatReply.newBuilder().setFeatureLevel(2).build());
+    early.accept(HeartbeatReply.newBuilder().setFeatureLevel(FeatureLevel.MINIMUM).build());
     assertThat(status.notReadyReason().orElseThrow()).contains("waiting for a controller");
-    assertThat(level.current()).isEqualTo(2);
+    assertThat(level.current()).isEqualTo(FeatureLevel.MINIMUM);
   }
 
   @Test
@@ -93,15 +98,5 @@ final class NodeStatusTest {
         .allMatch(problem -> problem.getDetail().length() <= VolumeProblems.DETAIL_CHARS_MAX)
         .map(VolumeProblem::getKind)
         .containsOnly(Kind.DEAD_MOUNT, Kind.OUT_OF_SPACE);
-  }
-
-  @Test
-  void aControllerOfTheFirstReleaseMakesANodeReadyOnlyAfterAWhile() {
-    status.started(Map::of);
-    for (int beat = 0; beat < NodeStatus.UNGATED_REPLIES_MAX; beat++) {
-      assertThat(status.notReadyReason()).isPresent();
-      status.sending(HeartbeatRequest.newBuilder()).accept(HeartbeatReply.getDefaultInstance());
-    }
-    assertThat(status.notReadyReason()).isEmpty();
   }
 }

@@ -8,14 +8,17 @@ import io.ashlar.block.BlockRequest;
 import io.ashlar.block.BlockRequest.Kind;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.DeviceGeometry;
+import io.ashlar.model.Blocks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of requests when front-ends and coordinators come and go. */
 final class AttachedDeviceTest {
   private final AlignedPool pool = new AlignedPool(1 << 20);
-  private final AttachedDevice device = new AttachedDevice(false);
+  private final AttachedDevice device =
+      new AttachedDevice(false, Blocks.BLOCK_BYTES, Optional.empty());
   private final List<Status> answers = new ArrayList<>();
 
   /** Has no room for any write; as a coordinator does, it answers for a session that ends. */

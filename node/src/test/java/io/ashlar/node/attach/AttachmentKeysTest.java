@@ -9,8 +9,8 @@ import io.ashlar.control.v1.Membership;
 import io.ashlar.control.v1.RecordKeyRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.keys.KeyException;
-import io.ashlar.keys.KeySources;
 import io.ashlar.keys.Keyring;
+import io.ashlar.keys.TestKeySourceses;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.fuse.holder.Holder;
@@ -69,7 +69,11 @@ final class AttachmentKeysTest {
   /** Of one process of the node daemon. */
   private AttachmentKeys daemon(Consumer<RecordKeyRequest> records) {
     clients.add(new HolderClient(folder.resolve("holder.sock"), Duration.ofSeconds(5)));
-    return new AttachmentKeys(clients.getLast(), records, Optional.empty());
+    return new AttachmentKeys(
+        clients.getLast(),
+        records,
+        TestKeySourceses.of(Optional.empty(), Optional.empty()),
+        Optional.empty());
   }
 
   private VolumeView attached(long generation) {
@@ -95,7 +99,7 @@ final class AttachmentKeysTest {
     return new AttachmentKeys(
         clients.getLast(),
         recorded::add,
-        new KeySources(Optional.empty(), Optional.empty()),
+        TestKeySourceses.of(Optional.empty(), Optional.empty()),
         Optional.of(_ -> reply));
   }
 

@@ -11,10 +11,12 @@ import io.ashlar.control.v1.Membership;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.control.v1.VolumesGrpc;
+import io.ashlar.keys.TestKeySourceses;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DiskClass;
 import io.ashlar.node.SmallNode;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.agent.ControllerRecords;
@@ -27,6 +29,7 @@ import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.Held;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.node.qos.FairScheduler;
 import io.ashlar.node.rehearsal.StandInController;
 import io.ashlar.protocol.CoordinatorState;
@@ -168,7 +171,11 @@ final class AttachmentsTest {
                 FuseOptions.of("attachments-test", folder.resolve("run"), folder.resolve("dev")),
                 keeper),
             new AttachmentNotes(folder.resolve("attachments")),
-            new AttachmentKeys(keeper, request -> {}, Optional.empty()),
+            new AttachmentKeys(
+                keeper,
+                request -> {},
+                TestKeySourceses.of(Optional.empty(), Optional.empty()),
+                Optional.empty()),
             new NodeMetrics(),
             new FillingPools(),
             BootClock::nanos);
@@ -351,7 +358,14 @@ final class AttachmentsTest {
   /** A client that came back first after a restart took the volume for an empty one. */
   @Test
   void aVolumeIsExportedOnceItsSizeIsKnown() throws Exception {
-    NodeExports exports = new NodeExports(attachments, replicas, node.pool(), node.loop());
+    NodeExports exports =
+        new NodeExports(
+            attachments,
+            new LocalReplicas(
+                new LocalReplicas.Pool(
+                    DiskClass.DEFAULT, task -> node.loop().after(0, task), replicas, () -> false)),
+            node.pool(),
+            node.loop());
     Files.createFile(folder.resolve("dev"));
     CompletableFuture<Void> attached =
         CompletableFuture.runAsync(

@@ -3,12 +3,15 @@ package io.ashlar.node.attach;
 import io.ashlar.block.BlockDevice;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.DeviceGeometry;
+import io.ashlar.model.Blocks;
 import io.ashlar.node.loop.internal.FailureLatch;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The real device of an attachment, in front of a volume that fails one chosen request. */
 public final class FailingAttachment {
-  private final AttachedDevice attached = new AttachedDevice(false);
+  private final AttachedDevice attached =
+      new AttachedDevice(false, Blocks.BLOCK_BYTES, Optional.empty());
   private final AtomicLong requests = new AtomicLong();
   private volatile long failing = -1;
   private volatile BlockRequest.Status failure = BlockRequest.Status.IO_ERROR;

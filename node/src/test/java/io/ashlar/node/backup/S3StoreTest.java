@@ -237,7 +237,7 @@ final class S3StoreTest {
             respond(exchange, 400, "<Error><Code>ExpiredToken</Code></Error>");
           }
         };
-    JobCredentials credentials = new JobCredentials(target, true);
+    JobCredentials credentials = new JobCredentials(target);
     Job job =
         new Job(
             "job",

@@ -685,7 +685,8 @@ final class NodeServiceKernelTest {
             .setVolumeId(ID)
             .setTargetPath(target().toString())
             .build();
-    try (SharedNodeService shared = new SharedNodeService(service, shares)) {
+    try (SharedNodeService shared =
+        new SharedNodeService(service, shares, Path.of("/dev/ashlar"))) {
       for (int call = 0; call < 2; call++) {
         assertThatThrownBy(() -> shared.nodeUnpublishVolume(request, null))
             .hasMessageContaining("the directory is not empty");

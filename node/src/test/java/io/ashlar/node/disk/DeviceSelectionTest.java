@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,9 @@ final class DeviceSelectionTest {
 
   private void device(String name, String state, String... links) {
     Path path = Path.of("/dev", name);
-    devices.add(new Device(path, List.of(links).stream().map(Path::of).toList(), List.of()));
+    devices.add(
+        new Device(
+            path, List.of(links).stream().map(Path::of).toList(), List.of(), Optional.empty()));
     states.put(path, state);
   }
 
@@ -79,7 +82,7 @@ final class DeviceSelectionTest {
   @Test
   void whatTheKernelHasMadeAnotherDeviceOfIsNotLookedAt() throws IOException {
     device("dm-0", USABLE);
-    devices.add(new Device(Path.of("/dev/sda"), List.of(), List.of("dm-0")));
+    devices.add(new Device(Path.of("/dev/sda"), List.of(), List.of("dm-0"), Optional.empty()));
     DeviceSelection.Found found = found("/dev/.*");
     assertThat(found.usable()).containsExactly(Path.of("/dev/dm-0"));
     assertThat(found.refused().get(Path.of("/dev/sda"))).hasMessage("it is part of dm-0");
@@ -115,9 +118,13 @@ final class DeviceSelectionTest {
 
     assertThat(new Devices(sys, dev).list())
         .containsExactly(
-            new Device(dev.resolve("cciss/c0d0"), List.of(), List.of()),
-            new Device(dev.resolve("loop1"), List.of(), List.of()),
-            new Device(dev.resolve("sdb"), List.of(byId.resolve("wwn-1")), List.of("dm-0")));
+            new Device(dev.resolve("cciss/c0d0"), List.of(), List.of(), Optional.empty()),
+            new Device(dev.resolve("loop1"), List.of(), List.of(), Optional.empty()),
+            new Device(
+                dev.resolve("sdb"),
+                List.of(byId.resolve("wwn-1")),
+                List.of("dm-0"),
+                Optional.empty()));
   }
 
   private static void backing(Path sys, String name, String file) throws IOException {

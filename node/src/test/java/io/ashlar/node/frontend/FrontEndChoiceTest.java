@@ -18,45 +18,31 @@ final class FrontEndChoiceTest {
   private static final KernelSupport FRAIL = new KernelSupport(Level.NO_RESTART, "no restart");
 
   /** Fails if it probes beyond the given results for ublk, NBD and FUSE, or one that is null. */
-  private static FrontEndChoice select(String flag, int level, KernelSupport... support) {
+  private static FrontEndChoice select(String flag, KernelSupport... support) {
     return FrontEndChoice.select(
-        FrontEndKind.parseOverride(flag),
-        level,
-        kind -> support[List.of(UBLK, NBD, FUSE).indexOf(kind)]);
+        FrontEndKind.parseOverride(flag), kind -> support[List.of(UBLK, NBD, FUSE).indexOf(kind)]);
   }
 
   @Test
   void prefersTheFirstWithoutLimitations() {
-    assertThat(select("auto", 2, FULL)).isEqualTo(new FrontEndChoice(UBLK, true, ""));
-    assertThat(select("auto", 2, FIXED, FULL)).isEqualTo(new FrontEndChoice(NBD, true, ""));
-    assertThat(select("auto", 2, FIXED, MISSING, FULL))
-        .isEqualTo(new FrontEndChoice(FUSE, true, ""));
+    assertThat(select("auto", FULL)).isEqualTo(new FrontEndChoice(UBLK, true, ""));
+    assertThat(select("auto", FIXED, FULL)).isEqualTo(new FrontEndChoice(NBD, true, ""));
+    assertThat(select("auto", FIXED, MISSING, FULL)).isEqualTo(new FrontEndChoice(FUSE, true, ""));
   }
 
   @Test
   void warnsWhenNoneSurvivesARestart() {
-    assertThat(select("auto", 2, MISSING, MISSING, FRAIL))
+    assertThat(select("auto", MISSING, MISSING, FRAIL))
         .isEqualTo(
             new FrontEndChoice(FUSE, true, "fuse: no restart; nbd: no module; ublk: no module"));
   }
 
   @Test
   void anOverrideNeverFallsBack() {
-    assertThat(select("ublk", 2, FIXED))
-        .isEqualTo(new FrontEndChoice(UBLK, true, "ublk: no resize"));
-    assertThat(select("nbd", 2, null, MISSING))
+    assertThat(select("ublk", FIXED)).isEqualTo(new FrontEndChoice(UBLK, true, "ublk: no resize"));
+    assertThat(select("nbd", null, MISSING))
         .isEqualTo(new FrontEndChoice(NBD, false, "nbd: no module"));
-    assertThatThrownBy(() -> select("loop", 2)).hasMessageContaining("auto, ublk, nbd or fuse");
-  }
-
-  @Test
-  void staysOnFuseWhileRollbackIsPossible() {
-    assertThat(select("auto", 1, null, null, FULL)).isEqualTo(new FrontEndChoice(FUSE, true, ""));
-    for (FrontEndChoice held :
-        List.of(select("auto", 1, null, null, FRAIL), select("nbd", 1, null, null, FULL))) {
-      assertThat(held.kind()).isEqualTo(FUSE);
-      assertThat(held.warning()).contains("feature level 2");
-    }
+    assertThatThrownBy(() -> select("loop")).hasMessageContaining("auto, ublk, nbd or fuse");
   }
 
   @Test

@@ -32,8 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A node with a --disk file and two added ones, all with shards, whose names change. */
 final class DiskRenamesTest extends NodeDisksFixture {
   private static final FileTime LONG_AGO = FileTime.fromMillis(0);
-
-  private int level = 3;
   private Path flag;
   private Path one;
   private Path two;
@@ -54,8 +52,18 @@ final class DiskRenamesTest extends NodeDisksFixture {
     }
   }
 
+  /**
+   * @param upgraded from a release up to 0.2.0, which kept no history of the disks
+   */
+  private void setUpPool(boolean upgraded) throws Exception {
+    setUpPool();
+    if (upgraded) {
+      Files.delete(folder.resolve("disk-history"));
+    }
+  }
+
   private Life start() throws Exception {
-    return new Life(level, flag);
+    return new Life(flag);
   }
 
   private Path rename(Path from, String to) throws IOException {
@@ -120,11 +128,10 @@ final class DiskRenamesTest extends NodeDisksFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void disksAreFoundAfterEveryShuffle(int featureLevel) throws Exception {
-    level = featureLevel;
-    setUpPool();
-    Random random = new Random(featureLevel);
+  @ValueSource(booleans = {false, true})
+  void disksAreFoundAfterEveryShuffle(boolean upgraded) throws Exception {
+    setUpPool(upgraded);
+    Random random = new Random(upgraded ? 2 : 3);
     List<Path> now = new ArrayList<>(List.of(flag, one, two));
     for (int round = 0; round < 12; round++) {
       List<String> names = new ArrayList<>(List.of("flag", "one", "two", "new" + round));
@@ -140,15 +147,12 @@ final class DiskRenamesTest extends NodeDisksFixture {
         assertThat(life.id(now.getFirst())).isEqualTo(ids.get(flag));
       }
     }
-    assertThat(Files.exists(folder.resolve("disk-history"))).isEqualTo(level >= 3);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void whatTakesAnOldNameIsNeverWritten(boolean upgraded) throws Exception {
-    level = upgraded ? 2 : 3;
-    setUpPool();
-    level = 3;
+    setUpPool(upgraded);
     rename(flag, "a");
     rename(one, "b");
     rename(two, "c");
@@ -168,10 +172,9 @@ final class DiskRenamesTest extends NodeDisksFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void aMissingDiskIsReportedUntilItReturnsOrIsRemoved(int featureLevel) throws Exception {
-    level = featureLevel;
-    setUpPool();
+  @ValueSource(booleans = {false, true})
+  void aMissingDiskIsReportedUntilItReturnsOrIsRemoved(boolean upgraded) throws Exception {
+    setUpPool(upgraded);
     Path returns = shelve(flag);
     shelve(one);
     rename(two, "one"); // the names close ranks

@@ -63,10 +63,7 @@ abstract class NodeDisksFixture {
     final DiskChanges changes;
 
     Life(Path... configured) throws IOException, InterruptedException {
-      this(FeatureLevel.SUPPORTED, configured);
-    }
 
-    Life(int featureLevel, Path... configured) throws IOException, InterruptedException {
       DiskSettings settings =
           TestDiskSettings.of(
               Arrays.asList(configured), Optional.empty(), DiskSettings.FILE_BYTES_MIN);
@@ -79,7 +76,7 @@ abstract class NodeDisksFixture {
                   new AlignedPool(1 << 20),
                   loop,
                   Optional.empty(),
-                  () -> featureLevel)
+                  () -> FeatureLevel.SUPPORTED)
               .open();
       changes = disks.changes();
       CompletableFuture.runAsync(disks::start, loop).join();

@@ -131,13 +131,15 @@ final class PoolDevicesKernelTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void aBlankDeviceThatAppearsLaterWaitsForDiskAdd(int level) throws Exception {
-    featureLevel = level;
+  @ValueSource(booleans = {false, true})
+  void aBlankDeviceThatAppearsLaterWaitsForDiskAdd(boolean upgraded) throws Exception {
     Path own = devices.create(GIB);
     Path late = detached();
     String filter = own + "|" + late;
     assertThat(use(filter)).containsExactly(own);
+    if (upgraded) {
+      Files.delete(folder.resolve("disk-history")); // releases up to 0.2.0 kept none
+    }
     attach(late);
     assertThat(use(filter)).containsExactly(own);
     assertBlank(late);

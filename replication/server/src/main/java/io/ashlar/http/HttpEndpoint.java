@@ -16,15 +16,6 @@ public final class HttpEndpoint implements AutoCloseable {
 
   private final GuardedHttp server;
 
-  /**
-   * Binds and serves.
-   *
-   * @param scrape the metrics in Prometheus' text format
-   */
-  public HttpEndpoint(InetSocketAddress address, Supplier<String> scrape, BooleanSupplier ready) {
-    server = GuardedHttp.on(address, config -> configure(config, scrape, ready));
-  }
-
   /** Also serves {@code /readyz}: 503 with the reason while there is one, else 200. */
   public HttpEndpoint(
       InetSocketAddress address,

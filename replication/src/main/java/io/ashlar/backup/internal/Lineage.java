@@ -31,7 +31,7 @@ public record Lineage(
     @StoredAs("promoted") boolean promoted,
     @StoredAs("forkedFrom") String forkedFrom,
     @StoredAs("supersedes") List<Superseded> supersedes,
-    @StoredAs(value = "formerNames", since = 5) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "formerNames", omitEmpty = true) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         List<String> formerNames) {
 
   /** As a snapshot number: all that the volume holds or will hold. */

@@ -52,10 +52,8 @@ public final class LinkProbe {
 
   /**
    * @param bootstrap has its loop and channel type
-   * @param measures false to connect only, since a node below feature level 5 would log the bytes
    */
-  public static CompletableFuture<ProbeResult> start(
-      Bootstrap bootstrap, InetSocketAddress peer, boolean measures) {
+  public static CompletableFuture<ProbeResult> start(Bootstrap bootstrap, InetSocketAddress peer) {
     CompletableFuture<ProbeResult> result = new CompletableFuture<>();
     ChannelFuture connecting =
         bootstrap
@@ -84,7 +82,7 @@ public final class LinkProbe {
                       () -> {
                         var _ = channel.close();
                       });
-              if (measures && channel instanceof EpollSocketChannel) {
+              if (channel instanceof EpollSocketChannel) {
                 new LinkProbe(channel, result).poll();
               } else {
                 result.complete(ProbeResult.of(Kind.PASSED));

@@ -5,7 +5,6 @@ import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.ChangedExtents;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.state.CoordinatorContext;
@@ -83,8 +82,7 @@ final class KnownHoles {
     if (ascending
         && !asking
         && !describes(firstBlock, endBlock)
-        && writes.lastAcknowledged() != Version.NONE
-        && context.members().allSupport(Feature.SWEEPS.level())) {
+        && writes.lastAcknowledged() != Version.NONE) {
       ask(Blocks.extentOf(endBlock));
     }
   }

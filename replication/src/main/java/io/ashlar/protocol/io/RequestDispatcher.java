@@ -9,7 +9,6 @@ import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.state.CoordinatorContext;
 import io.ashlar.seal.ShrunkBlocks;
@@ -222,12 +221,10 @@ public final class RequestDispatcher {
     }
   }
 
-  /** Without probes, a scattered MiB could take a hard disk longer than the member timeout. */
+  /** Large parts are for the local replica, where they hold up no connection. */
   private boolean mayReadLargeParts() {
     int local = context.members().localSlot();
-    return local >= 0
-        && (context.sets().readableMask() & 1L << local) != 0
-        && context.members().allSupport(Feature.REPLICA_PROBES.level());
+    return local >= 0 && (context.sets().readableMask() & 1L << local) != 0;
   }
 
   /** Reassembles the parts of a read. */

@@ -1,6 +1,5 @@
 package io.ashlar.protocol.io;
 
-import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.state.CoordinatorContext;
@@ -25,8 +24,7 @@ final class ReserveRequests {
    * Whether the member has responded for this write, so that its shortage is final. Asks if not.
    */
   boolean isAnswered(MemberLink member, WriteOp op) {
-    if (op.creditBlocks() > Sweep.Reserve.BLOCKS_MAX
-        || !context.members().allSupport(Feature.POOL_RESERVE.level())) {
+    if (op.creditBlocks() > Sweep.Reserve.BLOCKS_MAX) {
       return true;
     }
     Request last = requests[member.slot()];
@@ -42,8 +40,7 @@ final class ReserveRequests {
             op.firstBlock,
             op.creditBlocks(),
             member.credit().spentBlocks(),
-            context.members().isResumed(member)
-                && context.members().allSupport(Feature.RESUMED_ALLOWANCE.level())),
+            context.members().isResumed(member)),
         next,
         context.now());
     return false;

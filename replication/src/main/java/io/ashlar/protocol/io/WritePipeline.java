@@ -300,11 +300,6 @@ public final class WritePipeline {
     streamListener.begins(target);
   }
 
-  /** Removes a target from the stream. */
-  public void stopStream(MemberLink target) {
-    streamConnection[target.slot()] = -1;
-  }
-
   /** Retransmits unapplied writes to reconnected members, then resumes their streams. */
   private void retransmit() {
     for (MemberLink member : context.members().all()) {

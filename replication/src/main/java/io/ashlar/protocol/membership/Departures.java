@@ -3,7 +3,6 @@ package io.ashlar.protocol.membership;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.state.CoordinatorContext;
 
@@ -13,9 +12,6 @@ final class Departures {
 
   static Membership recorded(
       CoordinatorContext context, Membership next, MemberLink leaving, long ceiling) {
-    if (!context.members().allSupport(Feature.DURABILITY.level())) {
-      return next;
-    }
     Member member = leaving.member();
     Membership departed =
         next.withDurable(next.durable().withDeparture(member.incarnation(), ceiling));

@@ -21,11 +21,6 @@ public final class EvictionPolicy {
   private final Supplier<Demand> demand;
   private final TimeoutPolicy timeouts;
 
-  /** For a coordinator at which no request waits. */
-  public EvictionPolicy(CoordinatorContext context, Timing timing) {
-    this(context, timing, () -> Demand.NONE);
-  }
-
   public EvictionPolicy(CoordinatorContext context, Timing timing, Supplier<Demand> demand) {
     this.context = context;
     this.timing = timing;

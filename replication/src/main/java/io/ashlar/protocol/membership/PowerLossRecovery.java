@@ -45,13 +45,6 @@ public final class PowerLossRecovery {
   private long staleUpTo = -1;
 
   /**
-   * @param inUse the attachment's device is older than this coordinator
-   */
-  public PowerLossRecovery(CoordinatorContext context, SealRounds rounds, boolean inUse) {
-    this(context, rounds, inUse, Optional.empty());
-  }
-
-  /**
    * @param newDevice this node, if its device has yet to be created
    */
   public PowerLossRecovery(

@@ -3,7 +3,6 @@ package io.ashlar.protocol.membership;
 import io.ashlar.model.Membership;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.CoordinatorCounters;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.io.WritePipeline;
@@ -73,11 +72,9 @@ public final class Reconfiguration {
     flushed = flushedVersion;
   }
 
-  /** The record with what this coordinator knows to be flushed, where the level allows that. */
+  /** The record with what this coordinator knows to be flushed. */
   public Membership withFlushed(Membership membership) {
-    return context.members().allSupport(Feature.DURABILITY.level())
-        ? membership.withDurable(membership.durable().withFlushed(flushed.getAsLong()))
-        : membership;
+    return membership.withDurable(membership.durable().withFlushed(flushed.getAsLong()));
   }
 
   /** Runs the next step. Requires a current record and no record operation in flight. */

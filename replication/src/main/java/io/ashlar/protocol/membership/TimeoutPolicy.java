@@ -155,9 +155,7 @@ final class TimeoutPolicy {
 
   /** If that node is the faulty one and dies, only an operator can recover the volume. */
   private boolean mayLeaveOneNode(boolean writable, boolean unblocksRequest) {
-    if (!isAdvised()) {
-      return writable || isOutOfPatience();
-    }
+
     return (writable && unblocksRequest)
         || timedOut().allMatch(it -> isAtFaultItself(it) || isFaulty(it.member().node()))
         || (isOutOfPatience() && resyncWaits() && !isFaulty(context.members().localNode()));
@@ -170,11 +168,9 @@ final class TimeoutPolicy {
         || isCertainlyDown(member);
   }
 
-  /** Controllers up to 0.4.0 give no advice, and replace a replica only after its eviction. */
   private boolean upkeepWaits() {
     return resyncWaits()
         || advice().operationWaits()
-        || (!isAdvised() && isOutOfPatience())
         || (context.sets().canDropLeaving()
             && context.record().membership().members().stream()
                 .anyMatch(it -> it.inSync() && it.leaving()));
@@ -189,10 +185,6 @@ final class TimeoutPolicy {
 
   private boolean isOutOfPatience() {
     return timedOutMask != 0 && context.now() - failedAt >= PATIENCE;
-  }
-
-  private boolean isAdvised() {
-    return context.record().current().advice().isPresent();
   }
 
   private boolean isFaulty(NodeId node) {

@@ -12,7 +12,6 @@ import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.internal.SharingNotice;
@@ -99,12 +98,6 @@ public final class Members {
     return all;
   }
 
-  public MemberLink get(long replica) {
-    MemberLink link = byReplica.get(replica);
-    check(link != null, "replica %x is not a member", replica);
-    return link;
-  }
-
   /** The links in a mask. */
   public List<MemberLink> of(long mask) {
     List<MemberLink> found = new ArrayList<>();
@@ -130,11 +123,6 @@ public final class Members {
   /** The coordinator's node. */
   public NodeId localNode() {
     return self.node();
-  }
-
-  /** Whether every node understands the messages of this feature level. */
-  public boolean allSupport(int featureLevel) {
-    return effects.featureLevel() >= featureLevel;
   }
 
   /** Whether this node's daemon is about to stop. */
@@ -222,9 +210,7 @@ public final class Members {
       if (member.stalledFor(now, timing) >= 2 * timing.memberTimeout()) {
         disconnect(member, now);
       }
-      if (allSupport(Feature.REPLICA_PROBES.level())) {
-        member.probeIfDue(requestIds, now, timing);
-      }
+      member.probeIfDue(requestIds, now, timing);
       boolean useful = member.member().state() != ReplicaState.FAILED;
       if (useful && member.wantsConnection(now)) {
         long connection = member.connectionStarted(now);
@@ -263,9 +249,6 @@ public final class Members {
    * @param urgent the members are about to be released
    */
   public void announceFlushed(VolumeView record, long flushed, boolean urgent, long now) {
-    if (!allSupport(Feature.FLUSH_NOTICES.level())) {
-      return;
-    }
     for (MemberLink member : all()) {
       if (member.isWelcomed()) {
         boolean applies = member.member().inSync() && member.usable(record.membership().epoch());

@@ -62,9 +62,7 @@ public final class SlowReplicaDetector {
     flushes.waitedNanos = nanos;
   }
 
-  /**
-   * Below feature level 8 a replica reports no wait, so only the link's share of its lag counts.
-   */
+  /** Where a response reports no wait, only the link's share of its lag counts. */
   void diskIsShared(long now, long roundTripNanos) {
     for (LatencyWindow window : List.of(writes, flushes)) {
       window.sharedUntil = now + EXCUSE;

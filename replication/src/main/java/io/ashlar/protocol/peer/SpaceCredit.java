@@ -1,6 +1,5 @@
 package io.ashlar.protocol.peer;
 
-
 /**
  * Credit-based flow control: the blocks that a member has reserved for this connection (I18). Lease
  * renewals double as requests for more. Loop thread only.

@@ -61,10 +61,6 @@ public final class BlockIo {
   private boolean selfSyncing;
   private long lastSyncAt;
 
-  public BlockIo(ReplicaStore store, MetaWriter metaWriter, Timing timing) {
-    this(store, metaWriter, timing, QueueTimer.none(store));
-  }
-
   public BlockIo(ReplicaStore store, MetaWriter metaWriter, Timing timing, QueueTimer queueTimer) {
     this.queueTimer = queueTimer;
     this.store = store;

@@ -108,7 +108,7 @@ public final class EpochGuard {
     boolean otherInstance =
         !instanceOf(seal.holder()).equals(instanceOf(store.meta().promise().holder()));
     if (otherInstance) {
-      resync.abort("epoch " + seal.epoch() + " belongs to another coordinator");
+      resync.abort();
     }
     blockIo.afterApplied(
         () ->

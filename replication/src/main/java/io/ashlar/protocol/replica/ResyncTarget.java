@@ -1,10 +1,7 @@
 package io.ashlar.protocol.replica;
 
 import io.ashlar.model.Blocks;
-import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaMeta.Incomplete;
-import io.ashlar.model.Snapshot;
-import io.ashlar.model.Version;
 import io.ashlar.protocol.ReplicaEffects;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.ResyncBudget;
@@ -12,23 +9,17 @@ import io.ashlar.protocol.ResyncHint;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.wire.Message;
-import io.ashlar.wire.Message.BeginAttempt;
-import io.ashlar.wire.Message.Begun;
 import io.ashlar.wire.Message.FinishJoin;
 import io.ashlar.wire.Message.Outcome;
 import io.ashlar.wire.Message.PrepareJoin;
-import io.ashlar.wire.Message.Pull;
-import io.ashlar.wire.Message.RaiseExtents;
 import io.ashlar.wire.internal.Sweep;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
 /**
- * The target's side of a resync: begin, pull, join. The durable {@code incomplete} marker is set
- * before the first pull and cleared only after the join is recorded, so a partial replica is never
+ * The target's side of a resync: begin, sweep, join. The durable {@code incomplete} marker is set
+ * before the first copy and cleared only after the join is recorded, so a partial replica is never
  * trusted (I6). Loop thread only.
  */
 public final class ResyncTarget {
@@ -40,9 +31,7 @@ public final class ResyncTarget {
   private final ReplicaEffects effects;
   private final ResyncBudget.Ticket ticket;
 
-  private Optional<ExtentPuller> running = Optional.empty();
-
-  /** Null unless the attempt is a sweep, as it is from feature level 4. */
+  /** Null between attempts. */
   private SweepTarget sweep;
 
   public ResyncTarget(
@@ -60,15 +49,13 @@ public final class ResyncTarget {
     this.ticket = ticket;
   }
 
-  /** Stops pulling. The {@code incomplete} marker stays. */
-  public void abort(String reason) {
+  /** Stops copying. The {@code incomplete} marker stays. */
+  public void abort() {
     ticket.release();
     if (sweep != null) {
       sweep.close();
       sweep = null;
     }
-    running.ifPresent(pull -> pull.abort(reason));
-    running = Optional.empty();
   }
 
   public void tick() {
@@ -107,15 +94,6 @@ public final class ResyncTarget {
     }
   }
 
-  public void begin(ReplicaSession session, BeginAttempt begin) {
-    // An unfinished clone is rebuilt from its peers, which may have released the source.
-    boolean rebuild = begin.empty() || metaWriter.latest().source().isPresent();
-    open(session, begin, begin.attempt(), rebuild ? Version.NONE : begin.lastInSync())
-        .ifPresent(
-            base ->
-                blockIo.afterApplied(() -> store(begin, base, () -> begun(session, begin, base))));
-  }
-
   /** Ends the previous attempt and returns the new one's base version; empty if it is refused. */
   private OptionalLong open(ReplicaSession session, Message begin, long attempt, long lastInSync) {
     Optional<Incomplete> before = metaWriter.latest().incomplete();
@@ -124,7 +102,7 @@ public final class ResyncTarget {
       return OptionalLong.empty();
     }
     ticket.attemptBegins();
-    abort("attempt " + attempt + " begins");
+    abort();
     long fresh = Math.min(lastInSync, blockIo.durableVersion());
     long base = before.map(old -> Math.min(old.base(), fresh)).orElse(fresh);
     return OptionalLong.of(base);
@@ -132,11 +110,13 @@ public final class ResyncTarget {
 
   public void advance(ReplicaSession session, Sweep.Advance advance) {
     SweepTarget current = sweep;
-    if (current == null || !current.accepts(advance)) {
+    Optional<ResyncHint> hint = ResyncHint.ofRequestId(advance.request());
+    if (current == null || !current.accepts(advance) || hint.isEmpty()) {
       session.done(advance.request(), Outcome.REFUSED, 0);
     } else {
+      int inSync = metaWriter.latest().promise().view().inSync().size();
       ticket.request(
-          demandOf(advance, advance.extents()),
+          new ResyncBudget.Demand(hint.get(), inSync, advance.extents()),
           new WaitingPart(
               session,
               advance.request(),
@@ -144,41 +124,6 @@ public final class ResyncTarget {
               advance.attempt(),
               () -> current.startPart(advance)));
     }
-  }
-
-  private void store(BeginAttempt begin, long base, Runnable then) {
-    metaWriter.change(
-        old ->
-            old.withIncomplete(Optional.of(new Incomplete(begin.attempt(), base)))
-                .withSource(Optional.empty()),
-        then);
-  }
-
-  /**
-   * Snapshots can only be copied in order, so losing a shard that had any forces a full rebuild.
-   */
-  private void begun(ReplicaSession session, BeginAttempt begin, long base) {
-    if (!store.fresh().isEmpty() && !begin.snapshots().isEmpty() && base != Version.NONE) {
-      store(begin, Version.NONE, () -> begun(session, begin, Version.NONE));
-      return;
-    }
-    List<Snapshot> intact = new ArrayList<>();
-    for (Snapshot snapshot : begin.snapshots()) {
-      if (snapshot.version() > base || !store.snapshots().contains(snapshot)) {
-        break;
-      }
-      intact.add(snapshot);
-    }
-    int newest = intact.isEmpty() ? 0 : intact.getLast().number();
-    store.keepSnapshots(
-        intact,
-        result -> {
-          if (result == Result.OK) {
-            session.send(new Begun(begin.request(), base, newest, freshExtents()));
-          } else {
-            session.done(begin.request(), Outcome.FAILED, 0);
-          }
-        });
   }
 
   private long[] freshExtents() {
@@ -191,42 +136,6 @@ public final class ResyncTarget {
                     Blocks.extentOf(range[0]),
                     Math.min(Blocks.extentOf(range[1] - 1), extents - 1)))
         .toArray();
-  }
-
-  public void pull(ReplicaSession session, Pull pull) {
-    if (!attemptIs(pull.attempt())) {
-      session.done(pull.request(), Outcome.REFUSED, 0);
-      return;
-    }
-    abort("superseded by the next pull");
-    if (pull.extents().length == 0) {
-      transfer(session, pull); // it only cancels the previous part
-    } else {
-      ticket.request(
-          demandOf(pull, pull.extents().length),
-          new WaitingPart(
-              session,
-              pull.request(),
-              pull.epoch(),
-              pull.attempt(),
-              () -> transfer(session, pull)));
-    }
-  }
-
-  private ResyncBudget.Demand demandOf(Message part, int extents) {
-    Optional<ResyncHint> hint = ResyncHint.ofRequestId(part.request());
-    int inSync = metaWriter.latest().promise().view().inSync().size();
-    return new ResyncBudget.Demand(
-        hint.orElseGet(this::estimatedHint), inSync, extents, hint.isPresent());
-  }
-
-  /** Without the coordinator's hint, a replica that keeps its data counts as a catch-up. */
-  private ResyncHint estimatedHint() {
-    ReplicaMeta meta = metaWriter.latest();
-    long extents = Blocks.extentsIn(meta.sizeBytes());
-    boolean rebuild = meta.incomplete().orElseThrow().base() == Version.NONE;
-    return ResyncHint.of(
-        false, rebuild ? extents : Math.min(extents, ResyncHint.CATCH_UP_EXTENTS_MAX));
   }
 
   private final class WaitingPart implements ResyncBudget.Part {
@@ -255,64 +164,10 @@ public final class ResyncTarget {
       start.run();
     }
 
-    /** Every release retries a part whose refusal names a replica. */
+    /** The coordinator retries a part whose refusal names a replica. */
     @Override
     public void defer() {
       session.done(request, Outcome.REFUSED, status.meta().replica());
-    }
-  }
-
-  private void transfer(ReplicaSession session, Pull pull) {
-    ExtentPuller next =
-        new ExtentPuller(
-            status,
-            store,
-            blockIo,
-            pull,
-            effects,
-            (outcome, detail) -> {
-              running = Optional.empty();
-              session.done(pull.request(), outcome, detail);
-              ticket.partEnded();
-            });
-    running = Optional.of(next);
-    next.start();
-  }
-
-  /** Raises extents one by one, since the shards between them may be unallocated. */
-  public void raiseExtents(ReplicaSession session, RaiseExtents raise) {
-    long extents = Blocks.extentsIn(metaWriter.latest().sizeBytes());
-    boolean fits = LongStream.of(raise.extents()).allMatch(extent -> extent < extents);
-    if (!fits || !attemptIs(raise.attempt())) {
-      session.done(raise.request(), Outcome.REFUSED, 0);
-      return;
-    }
-    Raises all = new Raises(session, raise);
-    for (long extent : raise.extents()) {
-      store.raiseExtents(new long[] {extent}, new long[] {raise.version()}, all::done);
-    }
-    all.done(Result.OK);
-  }
-
-  private final class Raises {
-    private final ReplicaSession session;
-    private final RaiseExtents raise;
-    private final Runnable endApply = blockIo.applyStarted();
-    private int left;
-    private Result worst = Result.OK;
-
-    Raises(ReplicaSession session, RaiseExtents raise) {
-      this.session = session;
-      this.raise = raise;
-      this.left = raise.extents().length + 1;
-    }
-
-    void done(Result result) {
-      worst = result == Result.OK ? worst : result;
-      if (--left == 0) {
-        session.done(raise.request(), BlockIo.outcome(worst), 0);
-        endApply.run();
-      }
     }
   }
 

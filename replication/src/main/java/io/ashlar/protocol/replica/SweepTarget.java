@@ -121,7 +121,7 @@ final class SweepTarget {
     Runnable prepared =
         () -> {
           bases = new SweepBases(base, marks, fresh.get(), diverged);
-          session.send(new Message.Begun(begin.request(), base, 0, bases.fresh()));
+          session.send(new Message.Begun(begin.request(), base, bases.fresh()));
         };
     metaWriter.change(
         old ->

@@ -9,7 +9,6 @@ import io.ashlar.model.Version;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.BlockSpan;
 import io.ashlar.model.internal.DiskOrder;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.internal.BulkPlan;
 import io.ashlar.wire.Message;
@@ -62,10 +61,6 @@ final class SweepWindow implements ExtentCopy.Deferral {
   @Override
   public void offer(
       SourceLink from, long extent, ExtentDifference difference, Runnable ifTaken, Runnable ifNot) {
-    if (!Feature.DISK_ORDER.enabledAt(context.effects().featureLevel())) {
-      ifNot.run();
-      return;
-    }
     SourceLink asked = source == null ? from : source;
     asked.send(
         id -> new Sweep.Locate(id, context.status().promise(), extent, difference.dataMask()),

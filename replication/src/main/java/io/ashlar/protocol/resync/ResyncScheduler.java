@@ -107,13 +107,9 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
     return false;
   }
 
-  /** Takes the target out of the live stream; false if the snapshot must wait for its join. */
-  public boolean prepareForSnapshot() {
-    if (session.isPresent() && !session.get().allowsSnapshot()) {
-      return false;
-    }
-    session.ifPresent(ResyncSession::leaveStream);
-    return true;
+  /** False while a snapshot must wait for the target's join. */
+  public boolean allowsSnapshot() {
+    return session.isEmpty() || !session.get().isJoining();
   }
 
   private boolean isGone(ResyncSession current) {

@@ -14,6 +14,7 @@ import io.ashlar.protocol.state.CoordinatorContext;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Outcome;
 import io.ashlar.wire.internal.Sweep;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -70,11 +71,26 @@ final class SweepDriver {
       return true;
     }
     int extents = throttle.nextPart(context.now());
-    List<Message.Source> sources = extents == 0 ? List.of() : DeltaCopy.sources(context, target, 0);
+    List<Message.Source> sources = extents == 0 ? List.of() : sources();
     if (!sources.isEmpty() && target.usable(context.epoch())) {
       grant(extents, sources);
     }
     return false;
+  }
+
+  private List<Message.Source> sources() {
+    List<Message.Source> sources = new ArrayList<>();
+    for (MemberLink member : context.members().of(context.sets().requiredMask())) {
+      if (member != target && member.usable(context.epoch()) && member.health().isTrusted()) {
+        sources.add(
+            new Message.Source(
+                member.member().replica(),
+                member.member().incarnation(),
+                member.member().node().value(),
+                member.health().startId()));
+      }
+    }
+    return sources;
   }
 
   /** The response follows those to all earlier writes, and a failed write aborts the attempt. */
@@ -120,7 +136,7 @@ final class SweepDriver {
   /** The target names itself if its {@link ResyncBudget} deferred the part. */
   private void refused(Message.Done refusal) {
     if (refusal.outcome() != Outcome.REFUSED) {
-      abort.accept("Pull returned " + refusal.outcome());
+      abort.accept("Advance returned " + refusal.outcome());
     } else if (refusal.detail() == target.member().replica()) {
       requests.settled();
     } else {

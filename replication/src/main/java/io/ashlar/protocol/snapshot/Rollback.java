@@ -13,7 +13,6 @@ import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.RollbackProgress;
 import io.ashlar.protocol.io.ReadPath;
 import io.ashlar.protocol.io.RequestDispatcher;
@@ -29,8 +28,7 @@ import java.util.function.Supplier;
 /**
  * Reverts the volume to a snapshot before the front-end starts. Differences are applied as ordinary
  * writes, so versions never decrease, and resync, newer snapshots and encryption need no special
- * case. It is idempotent, and from feature level 6 resumes by its {@link RollbackProgress}. Loop
- * thread only.
+ * case. It is idempotent, and resumes by its {@link RollbackProgress}. Loop thread only.
  *
  * <p>While the record marks the rollback as unstarted, it is a dry run that only checks that the
  * snapshot's blocks are readable. The mark is cleared before the first write (I22), so a rollback
@@ -184,13 +182,9 @@ public final class Rollback {
     return !context.record().busy() && !context.record().uncertain() && context.policy().mayIssue();
   }
 
-  private boolean recordsProgress() {
-    return context.members().allSupport(Feature.RESUMPTION.level());
-  }
-
   /** Nothing waits for it: a record that lags only costs reads after an interruption. */
   private void recordProgress() {
-    if (!recordsProgress() || !mayRecord()) {
+    if (!mayRecord()) {
       return;
     }
     Membership membership = context.record().membership();
@@ -232,10 +226,7 @@ public final class Rollback {
     if (membership.canCancelRollback()) {
       Membership started = membership.withRollbackUnstarted(false);
       record.compareAndSet(
-          recordsProgress()
-              ? started.withRollbackProgress(RollbackProgress.writingSince(firstEpoch))
-              : started,
-          context.now());
+          started.withRollbackProgress(RollbackProgress.writingSince(firstEpoch)), context.now());
     } else if (membership.rollback() == snapshot.number()) {
       dryRun = false;
       waitsFor = "";

@@ -9,7 +9,6 @@ import io.ashlar.model.Version;
 import io.ashlar.model.internal.BlockPositions;
 import io.ashlar.model.internal.BlockSpan;
 import io.ashlar.model.internal.ChangedExtents;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.state.CoordinatorContext;
@@ -18,7 +17,6 @@ import io.ashlar.store.internal.BulkPlan;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.internal.Sweep;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +25,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Finds the blocks that may differ from a snapshot, by asking any in-sync member. From feature
- * level 4 it skips holes and compares versions, so that unchanged blocks are not read. From level 5
- * it hands out scattered blocks in the disk order of the coordinator's own replica. Loop thread
- * only.
+ * Finds the blocks that may differ from a snapshot, by asking any in-sync member. It skips holes
+ * and compares versions, so that unchanged blocks are not read. It hands out scattered blocks in
+ * the disk order of the coordinator's own replica. Loop thread only.
  */
 final class RollbackScan {
   private static final int REQUESTS_MAX = 16;
@@ -193,10 +190,7 @@ final class RollbackScan {
 
   private void list(MemberLink member) {
     long id = context.members().nextRequest();
-    Message request =
-        context.members().allSupport(Feature.SWEEPS.level())
-            ? new Sweep.ListChanges(id, context.epoch(), snapshot.version(), nextToList)
-            : new Message.ListExtents(id, context.epoch(), snapshot.version(), nextToList);
+    Message request = new Sweep.ListChanges(id, context.epoch(), snapshot.version(), nextToList);
     send(
         member,
         nextToList,
@@ -205,9 +199,7 @@ final class RollbackScan {
           if (response instanceof Sweep.Changes changes) {
             changes.page().extentsWithData().forEach(toCompare::add);
             nextToList = changes.page().end();
-          } else if (response instanceof Message.Extents found) {
-            Arrays.stream(found.extents()).forEach(extent -> reportExtent(extent, -1, false));
-            nextToList = found.nextExtent() < 0 ? ChangedExtents.END : found.nextExtent();
+
           } else {
             retryAt = context.now() + RETRY_NANOS;
           }
@@ -245,10 +237,7 @@ final class RollbackScan {
   /** Reads of a snapshot go to the local replica, and its node lends the plan's heap. */
   private Optional<MemberLink> plannedReplica() {
     int local = context.members().localSlot();
-    if (local < 0
-        || closed
-        || !context.members().allSupport(Feature.DISK_ORDER.level())
-        || budget.get().cachedExtents() == 0) {
+    if (local < 0 || closed || budget.get().cachedExtents() == 0) {
       return Optional.empty();
     }
     return context.members().of(context.sets().readableMask() & 1L << local).stream().findFirst();

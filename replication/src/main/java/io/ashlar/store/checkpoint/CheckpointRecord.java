@@ -93,11 +93,6 @@ public record CheckpointRecord(
         0, 0, 1, 0, false, SegmentTable.blank(segmentCount), List.of(), List.of());
   }
 
-  /** Returns null if the record is malformed or has a different segment count. */
-  public static CheckpointRecord decode(ByteBuffer source, int segmentCount) {
-    return decode(source.remaining(), source::slice, segmentCount);
-  }
-
   /** The same for a record that is read piece by piece. */
   public static CheckpointRecord decode(
       int lengthBytes, Supplier<ByteBuffer> pieces, int segmentCount) {

@@ -141,11 +141,6 @@ public final class Checkpointer {
     return state == State.IDLE;
   }
 
-  /** Batches since the last checkpoint. */
-  long batchesSinceCheckpoint() {
-    return sequence.lsn() - lastLsn;
-  }
-
   /** Starts a checkpoint, or queues one after the running one. */
   public void start() {
     if (stopped) {

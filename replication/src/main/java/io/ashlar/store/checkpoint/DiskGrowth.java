@@ -20,7 +20,6 @@ public final class DiskGrowth {
   private final Segments segments;
   private final Checkpointer checkpointer;
   private final Consumer<String> onFailure;
-  private int regions = 1;
   private boolean stopped;
 
   public DiskGrowth(
@@ -40,11 +39,6 @@ public final class DiskGrowth {
     stopped = true;
   }
 
-  /** Lets the disk grow beyond 16 TiB, after which 0.3.0 refuses it. */
-  public void allowAllRegions() {
-    regions = Place.REGIONS;
-  }
-
   public long formattedBytes() {
     return Format.bytesFor(segments.count(), segments.segmentPages());
   }
@@ -56,7 +50,7 @@ public final class DiskGrowth {
   /** The segments that the log can use on a disk of this size. */
   public int fitting(long diskBytes) {
     return Math.min(
-        Format.segmentsIn(diskBytes, segments.segmentPages()), regions * regionSegments());
+        Format.segmentsIn(diskBytes, segments.segmentPages()), Place.REGIONS * regionSegments());
   }
 
   /** Grows to the disk's current size. One call at a time; never completes once stopped. */

@@ -98,17 +98,6 @@ public final class Engine {
   private final long recoveredLsn;
 
   public Engine(
-      Disk disk,
-      PayloadPool pool,
-      Timers timers,
-      Recovery found,
-      StoreOptions options,
-      ReplicaTable replicas,
-      Consumer<String> onFailure) {
-    this(DiskScheduler.of(disk, timers), pool, timers, found, options, replicas, onFailure);
-  }
-
-  public Engine(
       DiskScheduler scheduler,
       PayloadPool pool,
       Timers timers,
@@ -232,10 +221,8 @@ public final class Engine {
 
   /** Call every second. */
   public void tick() {
-    if (!node.mayDowngrade()) {
-      growth.allowAllRegions();
-      gc.allowLongReplay();
-    }
+
+    gc.allowLongReplay();
     cache.shrink();
     optional.tick();
     defragmenter.tick();
@@ -270,7 +257,7 @@ public final class Engine {
 
   /** See {@code ReplicaStore.isBusyWithOthers}. */
   public boolean isBusyWithOthers() {
-    return scheduler.sharing().explainsDelay() && node.reportsSharing();
+    return scheduler.sharing().explainsDelay();
   }
 
   public long deviceLatencyNanos() {
@@ -318,10 +305,6 @@ public final class Engine {
   }
 
   private void saveHints(Runnable done) {
-    if (!node.savesDeadBlockHints()) {
-      done.run();
-      return;
-    }
     hints.save(
         synced -> groupCommit.request(synced::accept),
         () -> {
@@ -446,7 +429,7 @@ public final class Engine {
 
     @Override
     public Optional<LogEntry> segmentLink() {
-      if (!isForeground || !node.detectsLostWrites()) {
+      if (!isForeground) {
         return Optional.empty();
       }
       return Optional.of(LogEntry.segmentLink(Math.max(recoveredLsn, foreground.appliedLsn())));
@@ -472,10 +455,6 @@ public final class Engine {
   }
 
   private final class IndexLogHost extends IoHost implements IndexLog.Host {
-    @Override
-    public boolean saltsPages() {
-      return node.detectsLostWrites();
-    }
 
     @Override
     public void idle() {

@@ -47,10 +47,6 @@ public record BatchHeader(
     return headerPages + payloadPages;
   }
 
-  int firstPayloadPage() {
-    return page + headerPages;
-  }
-
   /** Writes the header in front of the encoded entries, and checksums both. */
   public void encode(ByteBuffer into) {
     into.putInt(0, MAGIC);

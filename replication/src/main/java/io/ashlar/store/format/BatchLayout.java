@@ -62,11 +62,6 @@ public final class BatchLayout {
     return packedBytes;
   }
 
-  /** The number of full-page payloads. */
-  int payloadPages() {
-    return payloadPages;
-  }
-
   public int headerPages() {
     return headerPages(at.length, packedBytes);
   }

@@ -144,10 +144,6 @@ public record LogEntry(
     return new LogEntry(EntryKind.DELETE, replica, false, 0, 0, 0, 0, 0);
   }
 
-  public static LogEntry meta(int replica, int crc, int storedBytes) {
-    return new LogEntry(EntryKind.META, replica, false, 0, 0, 0, crc, storedBytes);
-  }
-
   /** Flags a linked clone, because replay reads a replica's metadata only after its blocks. */
   public static LogEntry meta(int replica, ReplicaMeta meta, int crc, int storedBytes) {
     return new LogEntry(EntryKind.META, replica, CloneLink.isIn(meta), 0, 0, 0, crc, storedBytes);

@@ -10,13 +10,7 @@ public interface NodeBudget {
   int CHUNK_BYTES = 256 << 10;
 
   /** For a store on its own, which keeps to its {@code mapCacheBytes} and has no clock. */
-  NodeBudget NONE =
-      new NodeBudget() {
-        @Override
-        public boolean mayDowngrade() {
-          return true;
-        }
-      };
+  NodeBudget NONE = new NodeBudget() {};
 
   /** Off-heap memory with undefined content. Never refused: the caller evicts afterwards. */
   default ByteBuffer takeChunk() {
@@ -60,28 +54,5 @@ public interface NodeBudget {
   /** A monotonic clock, to measure what reads cost. */
   default long nanos() {
     return 0;
-  }
-
-  /** Whether the feature level allows segment links and salted index pages. */
-  default boolean detectsLostWrites() {
-    return false;
-  }
-
-  /** Whether the feature level lets replicas tell coordinators that their disk is shared. */
-  default boolean reportsSharing() {
-    return false;
-  }
-
-  /** Whether the feature level lets a graceful stop save the marks of dead blocks. */
-  default boolean savesDeadBlockHints() {
-    return true;
-  }
-
-  /**
-   * Whether 0.3.0 may still have to open the disk. It addresses 16 TiB, and its replay memory grows
-   * with the log.
-   */
-  default boolean mayDowngrade() {
-    return false;
   }
 }

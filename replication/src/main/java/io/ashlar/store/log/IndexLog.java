@@ -50,11 +50,6 @@ public final class IndexLog {
 
     /** A writer is waiting for a free segment. */
     void spaceIsLow();
-
-    /** Whether the feature level allows an {@link IndexPageSalt}. */
-    default boolean saltsPages() {
-      return false;
-    }
   }
 
   /** Receives the pieces in order, once all are written. */
@@ -239,9 +234,7 @@ public final class IndexLog {
     List<LogEntry> entries = new ArrayList<>();
     for (NodeWrite write : writes) {
       if (write.lengthBytes() > 0) {
-        if (host.saltsPages()) {
-          IndexPageSalt.add(bytes, write.offsetBytes(), segments.sequence(writer.segment()));
-        }
+        IndexPageSalt.add(bytes, write.offsetBytes(), segments.sequence(writer.segment()));
         entries.add(
             LogEntry.node(
                 write.replica(),

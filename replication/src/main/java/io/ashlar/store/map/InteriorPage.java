@@ -85,15 +85,6 @@ final class InteriorPage extends Node {
     groups[leaf.index / GROUP] = null;
   }
 
-  /** Data blocks according to the leaf references; exact if no leaf is dirty. */
-  int mappedBlocks() {
-    int count = 0;
-    for (int i = 0; i < LEAVES; i++) {
-      count += NodeWord.mappedBlocks(word(i));
-    }
-    return count;
-  }
-
   /** Data blocks in these extents, including those of leaves that are not yet written. */
   int currentMappedBlocks(int first, int end) {
     int count = 0;

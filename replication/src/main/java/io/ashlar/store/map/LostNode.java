@@ -12,10 +12,6 @@ import io.ashlar.model.Blocks;
  */
 public record LostNode(int replica, boolean leaf, long name, int page, int region) {
 
-  public LostNode(int replica, boolean leaf, long name, int page) {
-    this(replica, leaf, name, page, 0);
-  }
-
   public LostNode(int replica, boolean leaf, long name, long pageNumber) {
     this(replica, leaf, name, (int) pageNumber, Place.regionOf(pageNumber));
   }

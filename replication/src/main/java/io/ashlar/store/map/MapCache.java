@@ -46,13 +46,6 @@ public final class MapCache {
   private final ArrayDeque<PinRequest> waiting = new ArrayDeque<>();
   private long lookups;
 
-  /**
-   * @param budgetBytes memory for index pages; raised to the minimum that a few operations need
-   */
-  public MapCache(NodeStore store, long budgetBytes) {
-    this(store, budgetBytes, NodeBudget.NONE);
-  }
-
   /** A cache that also borrows what the node's other disks do not use. */
   public MapCache(NodeStore store, long budgetBytes, NodeBudget node) {
     this.store = store;
@@ -208,11 +201,6 @@ public final class MapCache {
 
   public Wanted wanted() {
     return new Wanted();
-  }
-
-  /** Prefetches with blocking I/O, during recovery. */
-  public void loadNow(Wanted wanted) {
-    holdNow(wanted).release();
   }
 
   /** Like {@link #loadNow}, and pins the pages, which dirty ones could otherwise push out. */

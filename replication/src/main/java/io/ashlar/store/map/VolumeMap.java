@@ -711,16 +711,6 @@ public final class VolumeMap {
     return node != null;
   }
 
-  /** In the first region. */
-  public boolean rewriteIfAt(boolean above, long number, int place, int offsetBytes) {
-    return rewriteIfAt(above, number, Place.pageNumber(0, place), offsetBytes);
-  }
-
-  /** In the first region. */
-  public boolean isAt(boolean above, long number, int place, int offsetBytes) {
-    return isAt(above, number, Place.pageNumber(0, place), offsetBytes);
-  }
-
   /** Like {@link #rewriteIfAt}, without marking the page. */
   public boolean isAt(boolean above, long number, long place, int offsetBytes) {
     return nodeAt(above, number, place, offsetBytes) != null;

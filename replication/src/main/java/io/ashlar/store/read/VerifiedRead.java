@@ -30,15 +30,6 @@ public final class VerifiedRead {
   private final BlockReader reads;
 
   /**
-   * @param run from the map, without payload
-   * @param places of its data blocks, in order; not empty
-   */
-  public VerifiedRead(
-      Disk disk, PayloadPool pool, Segments segments, BlockRun run, long[] places, Done done) {
-    this(disk, pool, segments, run, places, false, done);
-  }
-
-  /**
    * @param savesRequests whether a request costs the disk more than copying the blocks together
    */
   public static VerifiedRead of(

@@ -100,10 +100,6 @@ public final class Segments {
   private long checkpointUnits;
   private boolean indexPagesLost;
 
-  public Segments(int count, int segmentPages) {
-    this(count, segmentPages, Integer.MAX_VALUE);
-  }
-
   /**
    * @param regionSegmentsMax see {@link io.ashlar.store.StoreOptions}
    */
@@ -463,10 +459,6 @@ public final class Segments {
     return found;
   }
 
-  public void addLive(int place, int units) {
-    addLive(Place.pageNumber(0, place), units);
-  }
-
   /** Accounts for an index page. */
   public void addLive(long place, int units) {
     addIndexUnits(segmentOf(place), units);
@@ -534,11 +526,6 @@ public final class Segments {
     }
   }
 
-  /** Counts a checkpoint piece in its segment, but not in {@link #liveTotal}. */
-  public void addCheckpointPiece(int place, int units) {
-    addCheckpointPiece(Place.pageNumber(0, place), units);
-  }
-
   public void addCheckpointPiece(long place, int units) {
     addIndexUnits(segmentOf(place), units);
   }
@@ -557,24 +544,12 @@ public final class Segments {
     return (int) (checkpointUnits / payloadUnits());
   }
 
-  public void pin(int place) {
-    pin(Place.pageNumber(0, place));
-  }
-
   public void pin(long place) {
     pins[segmentOf(place)]++;
   }
 
-  public void unpin(int place) {
-    unpin(Place.pageNumber(0, place));
-  }
-
   public void unpin(long place) {
     pins[segmentOf(place)]--;
-  }
-
-  boolean pinned(int segment) {
-    return pins[segment] > 0;
   }
 
   /** The payload capacity of a segment that is filled with large batches. */

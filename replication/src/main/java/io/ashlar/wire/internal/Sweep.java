@@ -92,11 +92,11 @@ public sealed interface Sweep extends Message {
       implements Sweep {}
 
   /**
-   * From feature level 7. Asks a member whose pool is full for the credit of one write. The
-   * response is {@link Message.Done}.
+   * Asks a member whose pool is full for the credit of one write. The response is {@link
+   * Message.Done}.
    *
    * @param spent the credit that the coordinator has used on this connection
-   * @param resumed the device is older than this connection; from feature level 8
+   * @param resumed the device is older than this connection
    */
   record Reserve(long request, int epoch, long firstBlock, int blocks, long spent, boolean resumed)
       implements Request {
@@ -104,7 +104,7 @@ public sealed interface Sweep extends Message {
   }
 
   /**
-   * From feature level 5.
+   * Asks where a source stores blocks.
    *
    * @param extent of the volume, or its address in a snapshot
    * @param mask the wanted blocks
@@ -117,7 +117,7 @@ public sealed interface Sweep extends Message {
   record Located(long request, int cachedExtents, BlockPositions positions) implements Sweep {}
 
   /**
-   * From feature level 6. Asks for the digests of the next window with data.
+   * Asks for the digests of the next window with data.
    *
    * @param extents the window's size and alignment, a multiple of {@link Compared#GROUP_EXTENTS}
    * @param snapshots those to digest beside the volume, oldest first

@@ -18,7 +18,6 @@ import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.env.Link;
 import io.ashlar.model.Address;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
@@ -28,6 +27,8 @@ import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.protocol.ReplicaEffects;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.internal.Allowance;
+import io.ashlar.protocol.internal.QueueTimer;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.internal.BulkBudget;
 import io.ashlar.store.internal.Layers;
@@ -88,8 +89,7 @@ final class ExtentCopyTest {
         .when(effects)
         .connect(any(), any());
     MetaWriter meta = new MetaWriter(store);
-    blockIo = new BlockIo(store, meta, Timing.DEFAULT);
-    when(effects.featureLevel()).thenReturn(FeatureLevel.SUPPORTED);
+    blockIo = new BlockIo(store, meta, Timing.DEFAULT, new QueueTimer(store, () -> 0));
     when(store.bulkBudget()).thenReturn(BulkBudget.NONE);
     context =
         new SweepContext(
@@ -145,7 +145,8 @@ final class ExtentCopyTest {
         .when(store)
         .applyRangeIfNewer(anyLong(), anyLong(), anyLong(), any());
     blockIo.writeRange(
-        new ReplicaSession(mock(), store, null), new Message.WriteRange(1, 1, 0, 70, 1, LIVE_FROM));
+        new ReplicaSession(mock(), store, null, new Allowance()),
+        new Message.WriteRange(1, 1, 0, 70, 1, LIVE_FROM));
     transfer.streamAdvanced();
 
     assertThat(done).isTrue();
@@ -191,6 +192,32 @@ final class ExtentCopyTest {
 
     assertThat(serve(BlockKind.DATA)).isNotEqualTo(first);
     verify(store).replace(argThat(run -> run.has(BlockKind.DATA)), eq(LIVE_FROM), any());
+  }
+
+  @Test
+  void aBlockThatIsCorruptOnEverySourceIsStoredAsCorrupt() {
+    for (int source = 0; source < 2; source++) {
+      describe(60, 0, layers(60, layer(0, 60)));
+      serve(BlockKind.CORRUPT);
+    }
+    verify(store, never()).replace(any(), anyLong(), any());
+    serve(BlockKind.CORRUPT);
+    verify(store).replace(argThat(run -> run.has(BlockKind.CORRUPT)), eq(LIVE_FROM), any());
+  }
+
+  @Test
+  void onAFullDiskAStaleBlockIsFreedForItsReplacement() {
+    doAnswer(
+            call -> {
+              call.<ReplicaStore.Callback>getArgument(2).done(ReplicaStore.Result.NO_SPACE);
+              return null;
+            })
+        .when(store)
+        .replace(any(), anyLong(), any());
+    transfer.released();
+    describe(60, 0, layers(60, layer(0, 60)));
+    serve(BlockKind.DATA);
+    verify(store).replace(argThat(run -> run.has(BlockKind.TOMBSTONE)), eq(LIVE_FROM), any());
   }
 
   /** Blocks 0, 2, 4 and 6 are missing. By the time of the reads, two of them cannot be used. */

@@ -10,6 +10,7 @@ import io.ashlar.store.StoreFormat;
 import io.ashlar.store.format.CheckpointPiece;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.Superblock;
+import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.store.map.MapCache;
 import io.ashlar.store.map.NodeStore;
 import io.ashlar.store.segment.Segments;
@@ -31,7 +32,7 @@ final class LargeCheckpointTest {
 
   private final SimEvents events = new SimEvents();
   private final SimPool pool = new SimPool();
-  private final Segments segments = new Segments(SEGMENTS, SEGMENT_PAGES);
+  private final Segments segments = new Segments(SEGMENTS, SEGMENT_PAGES, Integer.MAX_VALUE);
   private final LogSequence sequence = new LogSequence(0, 0, 0);
 
   /** It says that it has written, and forgets. */
@@ -57,7 +58,7 @@ final class LargeCheckpointTest {
         segments,
         sequence,
         new SegmentWriter(shared, mock(SegmentWriter.Host.class)),
-        new MapCache(mock(NodeStore.class), 1),
+        new MapCache(mock(NodeStore.class), 1, NodeBudget.NONE),
         mock(IndexLog.Host.class));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.store.map.MapCache;
 import io.ashlar.store.map.NodeStore;
 import io.ashlar.store.map.Place;
@@ -14,7 +15,8 @@ final class ReplicaContentTest {
   /** A move can be logged while an overwrite of its block, with a lower LSN, is still in flight. */
   @Test
   void aMoveThatFollowsAnOverwriteInTheLogIsIgnored() {
-    ReplicaContent content = new ReplicaContent(1, new MapCache(mock(NodeStore.class), 1));
+    ReplicaContent content =
+        new ReplicaContent(1, new MapCache(mock(NodeStore.class), 1, NodeBudget.NONE));
     LogEntry old = LogEntry.data(1, 5, 10, 0, null);
     content.replay(old, Place.of(300, 0));
     content.replay(LogEntry.data(1, 5, 20, 0, null), Place.of(400, 0));

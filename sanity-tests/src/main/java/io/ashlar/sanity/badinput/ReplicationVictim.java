@@ -15,6 +15,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.wire.FrameHeader;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.MessageCodec;
+import io.ashlar.wire.internal.Sweep;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -272,10 +273,9 @@ final class ReplicationVictim implements Victim {
       answered(random, new Message.Read(2, right, 0, -1));
       answered(random, new Message.Read(2, right, 1L << 50, 1));
       answered(random, new Message.Read(2, right, 0, Integer.MAX_VALUE));
-      answered(random, new Message.Digest(2, right, new long[] {-1, Long.MIN_VALUE, 1L << 57}));
-      answered(random, new Message.PullExtent(2, right, 1, -1));
-      answered(random, new Message.PullExtent(2, right, 1, Long.MAX_VALUE));
-      answered(random, new Message.ListExtents(2, right, -1, Long.MIN_VALUE));
+      answered(random, new Sweep.Describe(2, right, 1, 0, -1));
+      answered(random, new Sweep.Locate(2, right, Long.MAX_VALUE, -1));
+      answered(random, new Sweep.ListChanges(2, right, -1, Long.MIN_VALUE));
       answered(random, new Message.WriteRange(2, right, 0, 0, Long.MAX_VALUE, 1));
     }
   }
@@ -292,9 +292,7 @@ final class ReplicationVictim implements Victim {
         return;
       }
       boolean refusal = answer == Answer.FENCED || answer == Answer.DONE;
-      expect(
-          refusal || order instanceof Message.ListExtents || order instanceof Message.Digest,
-          order + " is answered with command " + answer);
+      expect(refusal, order + " is answered with command " + answer);
     }
   }
 

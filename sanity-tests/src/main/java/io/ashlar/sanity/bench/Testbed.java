@@ -115,7 +115,9 @@ final class Testbed implements AutoCloseable {
     return cluster;
   }
 
-  /** A new cluster's level rises for some seconds, and an early volume would not spread reads. */
+  /**
+   * A released cluster's level rises for some seconds, and an early volume would not spread reads.
+   */
   private static void awaitFeatureLevel(DevCluster cluster)
       throws IOException, InterruptedException {
     String socket = cluster.apiSocket().toString();
@@ -124,9 +126,7 @@ final class Testbed implements AutoCloseable {
         List.of("curl", "-s", "-w", "%{http_code}", "--unix-socket", socket, url);
     for (int seconds = 0; seconds < SETUP_SECONDS; seconds++) {
       String response = Commands.run(SETUP_SECONDS, request).strip();
-      if (response.endsWith("404")) {
-        return; // a release without feature levels
-      }
+
       if (response.endsWith("200")) {
         JsonNode status = new ObjectMapper().readTree(response);
         if (status.required("featureLevel").equals(status.required("supportedFeatureLevel"))) {

@@ -5,6 +5,7 @@ import static io.ashlar.sanity.cluster.Report.say;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
@@ -244,6 +245,19 @@ final class Writer {
       throw new IOException(
           name + " had an error: " + kube.kubectl("logs", pod(), "--previous", "--tail=5"));
     }
+  }
+
+  /** Runs the step while no pod uses the volume, and returns when a new pod writes. */
+  void whileStopped(Callable<?> step) throws Exception {
+    String volume = volume();
+    kube.kubectl("scale", "deployment", name, "--replicas=0");
+    kube.await(
+        name + " is detached",
+        RUNNING_SECONDS,
+        () -> !kube.kubectl("get", "volumeattachments").contains(volume));
+    step.call();
+    kube.kubectl("scale", "deployment", name, "--replicas=1");
+    awaitWriting();
   }
 
   void delete() throws IOException, InterruptedException {

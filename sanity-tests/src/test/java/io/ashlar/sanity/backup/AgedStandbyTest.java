@@ -110,7 +110,6 @@ final class AgedStandbyTest {
   private void start() throws Exception {
     key = Files.writeString(work.resolve("key"), "encryption-key=" + KEY.get("encryption-key"));
     site = new Site(work, "site", 2);
-    site.awaitFeatureLevel();
     Path backups = Files.createDirectory(work.resolve("backups"));
     site.put("/backup-targets/offsite", Map.of("url", "file://" + backups, "pollSeconds", 3));
     site.awaitField("/backup-targets/offsite", "state", "available");

@@ -32,7 +32,6 @@ final class DamagedBackupTest {
   @Test
   void theNextBackupIsCompleteAndTheDamagedOnesAreReported() throws Exception {
     site = new Site(work, "damage", 2);
-    site.awaitFeatureLevel();
     target = Files.createDirectory(work.resolve("target"));
     site.ashlar("backup target set offsite file://%s", target);
     CsiVolume.create(site, "data", 32L * Site.MIB, 1, CsiVolume.BLOCK);

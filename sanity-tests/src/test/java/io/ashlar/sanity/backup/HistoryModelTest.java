@@ -39,7 +39,6 @@ final class HistoryModelTest {
     Site site = new Site(work, "history", 3);
     try (SnapshotClient metadata = new SnapshotClient(site)) {
 
-      site.awaitFeatureLevel();
       Path target = Files.createDirectory(work.resolve("target"));
       site.ashlar("backup target set model file://%s", target);
       for (long seed = first; seed < first + Integer.getInteger("model.seeds", 2); seed++) {

@@ -128,7 +128,6 @@ final class MirrorTest {
     west = new Site(work, "west", 1);
     Path backups = Files.createDirectory(work.resolve("backups"));
     for (Site site : List.of(east, west)) {
-      site.awaitFeatureLevel();
       site.put("/backup-targets/offsite", Map.of("url", "file://" + backups, "pollSeconds", 3));
       site.awaitField("/backup-targets/offsite", "state", "available");
       site.schedule(

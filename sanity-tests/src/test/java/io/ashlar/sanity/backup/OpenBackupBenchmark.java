@@ -24,7 +24,6 @@ final class OpenBackupBenchmark {
   void copyOneFile(@TempDir Path work) throws Exception {
     Site site = new Site(work, "open-bench", 1, "--disk-size", "18G");
     site.startS3();
-    site.awaitFeatureLevel();
     site.target(
         "offsite",
         "--rate 0 --key-secret " + Files.writeString(work.resolve("key"), "A".repeat(43) + "="));

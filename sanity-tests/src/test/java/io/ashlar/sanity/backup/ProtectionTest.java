@@ -53,7 +53,6 @@ final class ProtectionTest {
     east = new Site(work, "protection-east", 1, "--disk-size", "1G");
     west = new Site(work, "protection-west", 1, "--disk-size", "1G");
     for (Site site : List.of(east, west)) {
-      site.awaitFeatureLevel();
       site.ashlar("backup target set offsite file://%s --poll-seconds 2", target);
     }
   }

@@ -46,7 +46,6 @@ final class SafeDefaultsTest {
   @BeforeAll
   static void start() throws Exception {
     cluster = TestCluster.start(3);
-    cluster.awaitFeatureLevel();
   }
 
   private static CsiVolume claim(String name) throws Exception {

@@ -36,7 +36,6 @@ public final class Site extends TestCluster {
     s3 = new S3Server(work.resolve("s3"), folder("switch.pid"), "10.77.0.200");
     onClose(s3::kill);
     s3.start();
-    awaitFeatureLevel();
   }
 
   /**
@@ -47,7 +46,6 @@ public final class Site extends TestCluster {
     String pid = Files.readString(folder("switch.pid")).split(" ")[0].strip();
     shell(
         "nsenter -t %s -n sh -ec 'ip link set lo up; ip address add %s/24 dev br0'", pid, address);
-    awaitFeatureLevel();
     return List.of("nsenter", "-t", pid, "-n");
   }
 

@@ -100,7 +100,6 @@ final class SnapshotScaleBenchmark {
   @Test
   void manySnapshots() throws Exception {
     site = new Site(work, "snapshot-scale", NODES.size(), "--disk-size", "4G");
-    site.awaitFeatureLevel();
     List<Long> daemons = site.daemons();
     inParallel(VOLUMES, CLIENTS, this::createVolume);
     // The random writes compile the data path before it is measured.

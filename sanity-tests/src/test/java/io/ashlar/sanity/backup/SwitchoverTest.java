@@ -80,7 +80,6 @@ final class SwitchoverTest {
     east.startS3();
     west.shareS3(east);
     for (Site site : List.of(east, west)) {
-      site.awaitFeatureLevel();
       site.target("offsite", "--poll-seconds 3");
     }
     for (String part : PARTS) {

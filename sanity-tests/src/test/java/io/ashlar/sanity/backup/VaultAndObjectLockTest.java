@@ -82,7 +82,7 @@ final class VaultAndObjectLockTest {
 
   @Test
   void backupsStayPrivateAndOutliveRotationAndDeletion() throws Exception {
-    setTarget("key", "--sse aws:kms --kms-key-id test-key");
+    setTarget("key", "--server-side-encryption aws:kms --kms-key-id test-key");
     CsiVolume plain = volume("plain", Map.of());
     CsiVolume sealed = volume("sealed", key);
     backUp("plain-1", "plain");

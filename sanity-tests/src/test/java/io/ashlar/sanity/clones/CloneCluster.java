@@ -15,7 +15,6 @@ final class CloneCluster extends TestCluster {
   }
 
   CsiVolume create(String name, long sizeBytes, int replicas) throws Exception {
-    awaitFeatureLevel();
     return CsiVolume.create(this, name, sizeBytes, replicas, CsiVolume.BLOCK);
   }
 

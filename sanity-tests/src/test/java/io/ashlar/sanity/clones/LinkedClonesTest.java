@@ -162,7 +162,6 @@ final class LinkedClonesTest {
 
   @Test
   void aCloneOfACloneIsAnOrdinaryVolume() throws Exception {
-    cluster.awaitFeatureLevel();
     cluster.ashlar(
         "volume create image --size "
             + SIZE

@@ -46,10 +46,15 @@ final class FixtureCluster extends TestCluster {
     return cluster;
   }
 
-  static FixtureCluster restore(Path archive, Path tree, Path directory)
+  static FixtureCluster restore(Release release, Path archive, Path tree, Path directory)
       throws IOException, InterruptedException {
     FixtureCluster cluster = new FixtureCluster(tree, directory);
-    cluster.boot(1, "--tls", "--tree", tree.toString(), "--restore", archive.toString());
+    List<String> options = new ArrayList<>(List.of("--tls", "--tree", tree.toString()));
+    options.addAll(
+        tree.equals(Release.checkout())
+            ? release.restoring(archive)
+            : List.of("--restore", archive.toString()));
+    cluster.boot(1, options.toArray(String[]::new));
     return cluster;
   }
 

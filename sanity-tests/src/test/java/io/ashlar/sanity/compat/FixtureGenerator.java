@@ -87,7 +87,8 @@ final class FixtureGenerator {
   @Order(2)
   void servedInterfaces() throws Exception {
     Path archive = release.fixture(FixtureCluster.ARCHIVE);
-    try (FixtureCluster cluster = FixtureCluster.restore(archive, tree, work.resolve("c"))) {
+    try (FixtureCluster cluster =
+        FixtureCluster.restore(release, archive, tree, work.resolve("c"))) {
       LiveFacts live = new LiveFacts(cluster, release);
       InterfaceList.METRICS.write(release, live.metrics());
       InterfaceList.JSON_API.write(release, live.jsonApi());

@@ -24,6 +24,9 @@ enum InterfaceList {
 
   static final String REQUIRES = " requires ";
 
+  /** The beginnings of the facts that were removed on purpose since the release. */
+  private static final String REMOVED = "removed.txt";
+
   private final String file;
 
   InterfaceList(String file) {
@@ -47,9 +50,12 @@ enum InterfaceList {
   void assertKept(Release release, Set<String> current) throws IOException {
     Set<String> released = read(release);
     assertThat(released).as(file).isNotEmpty();
+    for (String line : Files.readAllLines(release.fixture(REMOVED))) {
+      released.removeIf(fact -> !line.startsWith("#") && (fact + " ").startsWith(line + " "));
+    }
     assertThat(breakingChanges(released, current))
         .as(
-            "Incompatible with %s. Keep the released form beside the new one.",
+            "Incompatible with %s. If users gain from that, add the upgrade step to CHANGELOG.md, and the fact to removed.txt.",
             release.fixture(file))
         .isEmpty();
   }

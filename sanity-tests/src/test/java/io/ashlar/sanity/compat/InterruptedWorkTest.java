@@ -26,8 +26,7 @@ final class InterruptedWorkTest {
         FixtureCluster.withThreeNodes(
             Release.checkout(),
             work.resolve("interrupted-" + release),
-            "--restore",
-            release.fixture(InterruptedWork.ARCHIVE).toString());
+            release.restoring(release.fixture(InterruptedWork.ARCHIVE)).toArray(String[]::new));
     assertReplicated(cluster, RESYNCED);
     if (!release.hasLevel8()) {
       return;

@@ -4,8 +4,10 @@ import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Checkout.locate;
 import static io.ashlar.sanity.internal.fixture.Checkout.run;
 
+import io.ashlar.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -140,5 +142,19 @@ public enum Release {
   @Override
   public String toString() {
     return commit;
+  }
+
+  /** What the controllers need to open its stopped cluster; nothing if it upgrades live. */
+  public List<String> upgradeFlags() {
+    return featureLevel < FeatureLevel.MINIMUM
+        ? List.of("--upgrade-from-level=" + featureLevel)
+        : List.of();
+  }
+
+  /** The options of {@code deploy/dev/cluster up} that start on one of its archives. */
+  List<String> restoring(Path archive) {
+    List<String> options = new ArrayList<>(List.of("--restore", archive.toString()));
+    upgradeFlags().forEach(flag -> options.addAll(List.of("--controller-flag", flag)));
+    return options;
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Sharing;
@@ -101,6 +102,7 @@ final class ReleasedClusterTest {
   static void restore(Release release) throws Exception {
     cluster =
         FixtureCluster.restore(
+            release,
             release.fixture(FixtureCluster.ARCHIVE),
             Release.checkout(),
             work.resolve(release.toString()));
@@ -134,7 +136,11 @@ final class ReleasedClusterTest {
           });
     }
     for (String kind : FixtureCluster.listedKinds(release)) {
-      assertContains(kind, JSON.readTree(cluster.list(kind)), cluster.released(kind));
+      JsonNode released = cluster.released(kind);
+      if (kind.equals("node") && release.hasLevel3()) {
+        withoutTrash(released);
+      }
+      assertContains(kind, JSON.readTree(cluster.list(kind)), released);
     }
   }
 
@@ -312,16 +318,19 @@ final class ReleasedClusterTest {
 
   @Test
   void jsonApi() throws Exception {
+    assumeTrue(release == Release.latest());
     InterfaceList.JSON_API.assertKept(release, new LiveFacts(cluster, release).jsonApi());
   }
 
   @Test
   void metrics() throws Exception {
+    assumeTrue(release == Release.latest());
     InterfaceList.METRICS.assertKept(release, new LiveFacts(cluster, release).metrics());
   }
 
   @Test
   void parameters() throws Exception {
+    assumeTrue(release == Release.latest());
     InterfaceList.PARAMETERS.assertKept(release, new LiveFacts(cluster, release).parameters());
   }
 
@@ -353,6 +362,18 @@ final class ReleasedClusterTest {
         .toList();
   }
 
+  /** The releases counted the trash as provisioned. Its one volume is on the archived node. */
+  private static void withoutTrash(JsonNode nodes) {
+    for (JsonNode node : nodes.required("items")) {
+      if (node.required("name").asText().equals(NODE)) {
+        ((ObjectNode) node)
+            .put(
+                "provisionedBytes",
+                node.required("provisionedBytes").asLong() - FixtureWorkload.SIZE);
+      }
+    }
+  }
+
   /** Equality, except that objects may have gained fields. */
   private static void assertContains(String path, JsonNode actual, JsonNode expected) {
     assertThat(actual.getNodeType()).as(path).isEqualTo(expected.getNodeType());
@@ -364,9 +385,7 @@ final class ReleasedClusterTest {
       for (int i = 0; i < expected.size(); i++) {
         assertContains(path + "[" + i + "]", actual.get(i), expected.get(i));
       }
-    } else if (path.endsWith(".provisionedBytes")) {
-      // From 0.9.0, the node with the one volume in the trash does not count it.
-      assertThat(expected.asLong() - actual.asLong()).as(path).isIn(0L, FixtureWorkload.SIZE);
+
     } else if (!VOLATILE.contains(path.substring(path.lastIndexOf('.') + 1))) {
       assertThat(actual.asText()).as(path).isEqualTo(expected.asText());
     }

@@ -4,10 +4,9 @@ import java.io.IOException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
-/** The compiled product and the chart keep every released interface. */
+/** The compiled product and the chart keep the interfaces of the last release. */
 @Tag("server") // needs the class paths that deploy/dev/build writes
 final class ReleasedInterfacesTest {
   @AutoClose private static ProductClasses product;
@@ -17,21 +16,19 @@ final class ReleasedInterfacesTest {
     product = new ProductClasses(Release.checkout());
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void commandsAndFlags(Release release) throws Exception {
-    InterfaceList.COMMANDS.assertKept(release, CommandFacts.of(product));
+  @Test
+  void commandsAndFlags() throws Exception {
+    InterfaceList.COMMANDS.assertKept(Release.latest(), CommandFacts.of(product));
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void controlProtocol(Release release) throws Exception {
-    InterfaceList.CONTROL_PROTOCOL.assertKept(release, ProtocolFacts.of(product));
+  @Test
+  void controlProtocol() throws Exception {
+    InterfaceList.CONTROL_PROTOCOL.assertKept(Release.latest(), ProtocolFacts.of(product));
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void chartValues(Release release) throws Exception {
-    InterfaceList.CHART_VALUES.assertKept(release, SchemaFacts.ofChart(Release.checkout()));
+  @Test
+  void chartValues() throws Exception {
+    InterfaceList.CHART_VALUES.assertKept(
+        Release.latest(), SchemaFacts.ofChart(Release.checkout()));
   }
 }

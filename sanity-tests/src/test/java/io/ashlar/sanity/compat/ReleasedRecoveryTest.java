@@ -39,7 +39,10 @@ final class ReleasedRecoveryTest {
   void recoversVolumesSnapshotsAndBackups(Release release) throws Exception {
     FixtureCluster cluster =
         FixtureCluster.restore(
-            withoutController(release), Release.checkout(), work.resolve("recovery-" + release));
+            release,
+            withoutController(release),
+            Release.checkout(),
+            work.resolve("recovery-" + release));
     cluster.awaitFeatureLevel(FeatureLevel.SUPPORTED);
     FixtureBackups backups = new FixtureBackups(cluster);
     for (FixtureBackups repository : FixtureBackups.all(cluster, release)) {
@@ -70,6 +73,35 @@ final class ReleasedRecoveryTest {
       backups.restore(backup, "from-" + name);
       cluster.assertHolds(cluster.volume("from-" + name), backup.path("id").asText());
     }
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("older")
+  void anOlderClusterIsRefusedUntilItsStopIsConfirmed(Release release) throws Exception {
+    run("tar", "-xf", release.fixture(FixtureCluster.ARCHIVE), "-C", work, "controller");
+    Path state = work.resolve("controller/state");
+    String records = "sha256sum %s/cluster.db".formatted(state);
+    String before = run("sh", "-c", records);
+    assertThatThrownBy(
+            () ->
+                run(
+                    Release.checkout().resolve("deploy/launch"),
+                    "controller",
+                    "--state-dir",
+                    state,
+                    "--csi-endpoint",
+                    "unix://" + work.resolve("csi.sock"),
+                    "--control-listen",
+                    "127.0.0.1:0",
+                    "--http-listen",
+                    "127.0.0.1:0"))
+        .hasMessageContainingAll(
+            "feature level " + release.featureLevel(), "0.8.0", release.upgradeFlags().getFirst());
+    assertThat(run("sh", "-c", records)).isEqualTo(before);
+  }
+
+  static Stream<Release> older() throws Exception {
+    return Release.selected().stream().filter(it -> !it.upgradeFlags().isEmpty());
   }
 
   /** The node's join token goes too: the new controller has a new certificate authority. */

@@ -30,7 +30,6 @@ final class ReturningNodesTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster.awaitFeatureLevel();
     volume = CsiVolume.createOn(cluster, "single", 64L << 20, "node1");
     io("node1", "write -P 1 0 4M");
     Thread.sleep(3_000); // until the disks have the record, and the controller their positions
@@ -134,7 +133,6 @@ final class ReturningNodesTest {
 
   private void recover() throws Exception {
     cluster.awaitText("/status", "UnrecordedReplicas");
-    cluster.awaitFeatureLevel();
     cluster.cli(TOP, "cluster", "recover", "--yes", "--wait");
   }
 

@@ -69,7 +69,6 @@ final class InnoDbTest {
   @Test
   void theSuitePassesWhileNodesFail(@TempDir Path work) throws Exception {
     shell(UNPACK, work, TOP);
-    cluster.awaitFeatureLevel();
     CsiVolume volume = CsiVolume.create(cluster, "database", 4L << 30, 2, CsiVolume.EXT4);
     volume.attach(NODE);
     volume.mount(NODE);

@@ -39,7 +39,6 @@ final class MultiAttachTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster.awaitFeatureLevel();
     volume =
         CsiVolume.createShared(
             cluster,

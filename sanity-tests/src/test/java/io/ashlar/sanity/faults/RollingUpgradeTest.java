@@ -30,57 +30,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades a running cluster of each release, one daemon at a time, while every node serves
+ * Upgrades a running cluster of the last release, one daemon at a time, while every node serves
  * verified I/O. The release's device holders run throughout.
  */
 @Scenario
-@ParameterizedClass
-@MethodSource("io.ashlar.sanity.compat.Release#selected")
 @Check(
     name = "76-upgrade",
     covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
-    paths = {"\\.proto$", "/crds/"},
-    properties = "ashlar.releases=501272aa")
-@Check(
-    name = "76-upgrade-0.1",
-    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
-    paths = {"\\.proto$", "/crds/"},
-    properties = "ashlar.releases=92c968b")
-@Check(
-    name = "76-upgrade-0.2",
-    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
-    paths = {"\\.proto$", "/crds/"},
-    properties = "ashlar.releases=ec534e11")
-@Check(
-    name = "76-upgrade-0.3",
-    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
-    paths = {"\\.proto$", "/crds/"},
-    properties = "ashlar.releases=94c827a4")
-@Check(
-    name = "76-upgrade-0.4",
-    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
-    paths = {"\\.proto$", "/crds/"},
-    properties = "ashlar.releases=d3f74c57")
-@Check(
-    name = "76-upgrade-0.5",
-    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
-    paths = {"\\.proto$", "/crds/"},
-    properties = "ashlar.releases=5a8fae9a")
-@Check(
-    name = "76-upgrade-0.6",
-    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
-    paths = {"\\.proto$", "/crds/"},
-    properties = "ashlar.releases=16bbf491")
-@Check(
-    name = "76-upgrade-0.7",
-    covers = {UPGRADES, REPLICATION, STORE, VOLUMES},
-    paths = {"\\.proto$", "/crds/"},
-    properties = "ashlar.releases=e03d501f")
+    paths = {"\\.proto$", "/crds/"})
 final class RollingUpgradeTest {
   private static final String CONTROLLER = "controller";
   private static final List<String> NODES = List.of("node1", "node2", "node3");
@@ -90,7 +49,7 @@ final class RollingUpgradeTest {
   /** Longer than the controller takes to raise the feature level when it may. */
   private static final Duration LEVEL_DELAY = Duration.ofSeconds(40);
 
-  @Parameter Release from;
+  private final Release from = Release.latest();
 
   private final Path current = Release.checkout();
   private final SplittableRandom random = new SplittableRandom(1);
@@ -108,9 +67,7 @@ final class RollingUpgradeTest {
     cluster = TestCluster.start(NODES.size(), "--tls", "--tree", release.toString());
     originalHolders = holders();
     assertThat(originalHolders).allMatch(holder -> holder.contains(release + "/node/target/"));
-    if (from.hasLevel2()) { // the first release does not report its level
-      Waits.await(() -> featureLevel() == from.featureLevel());
-    }
+    Waits.await(() -> featureLevel() == from.featureLevel());
     startVolume("plain", "node1", Map.of());
     startVolume("encrypted", "node2", ENCRYPTED);
     startVolume(
@@ -124,11 +81,9 @@ final class RollingUpgradeTest {
     fileSystem.mount("node1");
     fileLoad = Load.start(cluster, "node1", file(), 0);
     cluster.onClose(fileLoad::close);
-    if (from.hasLevel2()) {
-      Path repository = Files.createDirectory(work.resolve("repository"));
-      cluster.cli(release, "backup", "target", "set", TARGET, "file://" + repository);
-      backUp(release);
-    }
+    Path repository = Files.createDirectory(work.resolve("repository"));
+    cluster.cli(release, "backup", "target", "set", TARGET, "file://" + repository);
+    backUp(release);
     assertHealthy("the release serves");
   }
 
@@ -171,10 +126,8 @@ final class RollingUpgradeTest {
       replace(node, release);
     }
     assertThat(snapshots()).hasSize(2).isEqualTo(snapshots);
-    if (from.hasLevel2()) {
-      assertThat(json("cluster", "get").required("unreadableRecords")).isEmpty();
-      backUp(release); // on top of what the new version wrote
-    }
+    assertThat(json("cluster", "get").required("unreadableRecords")).isEmpty();
+    backUp(release); // on top of what the new version wrote
     verifyBackups();
     verifyAllData();
   }
@@ -193,9 +146,7 @@ final class RollingUpgradeTest {
     assertThat(volume.fails()).as("I/O error on %s", volume.name()).isFalse();
     volume.takeSnapshot(volume.name());
     volume.move(second);
-    if (from.hasLevel2()) {
-      backUp(current);
-    }
+    backUp(current);
     assertHealthy(volume.name() + " was provisioned, snapshotted and moved");
   }
 

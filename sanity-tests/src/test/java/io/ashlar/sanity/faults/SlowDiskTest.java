@@ -50,12 +50,6 @@ final class SlowDiskTest {
     List<String> all = new ArrayList<>(List.of("--disk-profile", profile, "--disk-size", "12G"));
     all.addAll(List.of(options));
     cluster = TestCluster.start(2, all.toArray(String[]::new));
-    await(
-        "the nodes use the current protocol",
-        TIMEOUT,
-        () ->
-            logged("node1", "feature_level_raised") > 0
-                && logged("node2", "feature_level_raised") > 0);
   }
 
   @Test

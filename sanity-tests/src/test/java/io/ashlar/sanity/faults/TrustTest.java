@@ -47,7 +47,6 @@ final class TrustTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster.awaitFeatureLevel();
     volume = CsiVolume.create(cluster, "data", BYTES, 1, CsiVolume.BLOCK);
     List<String> holders =
         cluster

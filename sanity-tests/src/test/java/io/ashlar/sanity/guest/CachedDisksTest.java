@@ -67,7 +67,6 @@ final class CachedDisksTest {
     Checkout.shell("cd %s && truncate -s 7G slow && truncate -s 1536M ssd origin", folder);
     boot("create", "assemble-bare");
     node.start(diskFlags());
-    cluster.awaitFeatureLevel();
     for (String kind : KINDS) {
       SINGLE.put(kind, volume(kind, 0));
     }

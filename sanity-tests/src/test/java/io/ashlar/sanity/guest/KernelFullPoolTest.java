@@ -38,7 +38,6 @@ final class KernelFullPoolTest {
     GuestNode node = GuestNode.boot(TOP, cluster, NODE, image, "").closeWith(cluster);
     Guest guest = node.guest();
     node.start("--data-loops=8");
-    cluster.awaitFeatureLevel();
     cluster.cli("node", "cordon", NODE); // or the replicas would move to its pool
     List<GuestVolume> volumes = new ArrayList<>();
     List<Pod> pods = new ArrayList<>();

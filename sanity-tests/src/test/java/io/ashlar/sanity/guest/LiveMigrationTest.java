@@ -55,7 +55,6 @@ final class LiveMigrationTest {
             TOP + "/sanity-tests/guest",
             image + "/initrd",
             initrd.toString()));
-    cluster.awaitFeatureLevel();
     volume =
         CsiVolume.createShared(
             cluster,

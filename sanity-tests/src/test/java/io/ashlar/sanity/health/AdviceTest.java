@@ -42,7 +42,6 @@ final class AdviceTest {
   @BeforeAll
   static void start(@TempDir Path target) throws Exception {
     cluster = new FaultyCluster(2);
-    cluster.awaitFeatureLevel();
     cluster.ashlar("backup target set offsite file://%s", target);
   }
 
@@ -153,7 +152,6 @@ final class AdviceTest {
     cluster.act("poweroff", "controller");
     cluster.act("wipe", "controller");
     cluster.act("start", "controller");
-    cluster.awaitFeatureLevel();
 
     Waits.await("the plan", () -> cluster.ashlar("cluster recover").contains("node1,node2"));
     cluster.ashlar(

@@ -134,7 +134,6 @@ final class DependencyFaultsTest {
   static void start() throws Exception {
     cluster = new FaultyCluster(3, "--frail-disks", "--disk-size", "1G");
     cluster.upgrade("controller", Release.checkout(), "--replace-grace=30s");
-    cluster.awaitFeatureLevel();
     sole = cluster.volume("sole", "node1", 0);
     cluster.write(sole, "node1");
     cluster.volume("second", "node1", 0);

@@ -17,7 +17,6 @@ final class DiagnoseTest {
   @Test
   void namesADiskALimitANeighbourAndALink() throws Exception {
     cluster = new FaultyCluster(2, "--disk-profile", "hdd", "--disk-size", "1G");
-    cluster.awaitFeatureLevel();
     CsiVolume db = cluster.volume("db", "node1", 1);
     CsiVolume batch = cluster.volume("batch", "node1", 0);
     for (CsiVolume volume : List.of(db, batch)) {

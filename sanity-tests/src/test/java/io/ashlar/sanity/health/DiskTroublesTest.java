@@ -23,7 +23,6 @@ final class DiskTroublesTest {
   /** Its replicas are on node1 and node2, and node3 is cordoned. */
   private CsiVolume pair(String failureMode) throws Exception {
     cluster = new FaultyCluster(3, "--frail-disks");
-    cluster.awaitFeatureLevel();
     cluster.ashlar("node cordon node3");
     Map<String, String> parameters = Map.of("ashlar.io/failure-mode", failureMode);
     CsiVolume volume = CsiVolume.create(cluster, "pair", 16 << 20, 1, CsiVolume.BLOCK, parameters);
@@ -64,7 +63,6 @@ final class DiskTroublesTest {
   @Test
   void aDiskThatReturnsErrorsForAMomentIsNoLoss() throws Exception {
     cluster = new FaultyCluster(1, "--frail-disks");
-    cluster.awaitFeatureLevel();
     CsiVolume volume = cluster.volume("single", "node1", 0);
     cluster.io(volume, "node1", "write -f -P 7 1M 64k");
     cluster.act("break", "node1");

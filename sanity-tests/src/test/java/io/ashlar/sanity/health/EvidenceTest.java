@@ -29,7 +29,6 @@ final class EvidenceTest {
 
   private static FaultyCluster start(int nodes, String... options) throws Exception {
     FaultyCluster cluster = new FaultyCluster(nodes, options);
-    cluster.awaitFeatureLevel();
     return cluster;
   }
 

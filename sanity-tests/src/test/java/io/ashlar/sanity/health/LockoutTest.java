@@ -37,7 +37,6 @@ final class LockoutTest {
   @BeforeAll
   static void start() throws Exception {
     cluster = new FaultyCluster(2, "--tls", "--disk-size", "1G");
-    cluster.awaitFeatureLevel();
     volume = CsiVolume.create(cluster, "data", 16 << 20, 1, CsiVolume.BLOCK);
   }
 
@@ -61,7 +60,6 @@ final class LockoutTest {
     Path backup = Files.copy(state, work.resolve("backup.db"));
     cluster.act("start", CONTROLLER);
     cluster.act("poweroff", "node2");
-    cluster.awaitFeatureLevel();
     cluster.ashlar("node revoke node2 --yes");
     String old = cluster.get("/authority").path("certificates").asText();
     cluster.request("POST", "/authority/rotate", Map.of());

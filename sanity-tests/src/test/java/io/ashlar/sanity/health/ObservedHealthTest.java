@@ -37,9 +37,7 @@ final class ObservedHealthTest {
   TestCluster cluster;
 
   @BeforeEach
-  void start() throws Exception {
-    cluster.awaitFeatureLevel();
-  }
+  void start() throws Exception {}
 
   @Test
   void aVolumeWhosePodNeverStartsIsRepaired() throws Exception {
@@ -70,7 +68,7 @@ final class ObservedHealthTest {
     start(NODES);
     cluster.awaitText("/status", "ashlar node acknowledge-disks node1");
     cluster.cli("node", "acknowledge-disks", "node1", "--yes");
-    cluster.awaitText("/status", "ashlar volume promote stale node2");
+    cluster.awaitText("/status", "ashlar volume salvage stale node2");
     assertThat(cluster.cli("status")).contains("Data was lost").doesNotContain("Data is safe");
     assertThatThrownBy(() -> cluster.cli("status", "--check")).isInstanceOf(IOException.class);
     cluster.awaitText("/events", "VolumeDataLost");

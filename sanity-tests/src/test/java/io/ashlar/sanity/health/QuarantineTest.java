@@ -49,7 +49,6 @@ final class QuarantineTest {
     cluster =
         new FaultyCluster(
             2, "--tls", "--disks", "2", "--tree", InjectedBugs.treeIn(tree, TOP).toString());
-    cluster.awaitFeatureLevel();
     healthy = cluster.volume("healthy", NODE, 1);
     victim = cluster.volume("victim", NODE, 0);
     access(victim, NODE, "write", 99);
@@ -151,7 +150,7 @@ final class QuarantineTest {
     assertHealthyVolumeWorks();
     assertThat(cluster.ashlar("status || true"))
         .contains("restart that daemon")
-        .doesNotContain("DataLost", "Data was lost", "volume delete", "volume promote");
+        .doesNotContain("DataLost", "Data was lost", "volume delete", "volume salvage");
   }
 
   private static void assertHealthyVolumeWorks() throws Exception {

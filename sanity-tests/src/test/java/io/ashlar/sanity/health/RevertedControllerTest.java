@@ -32,7 +32,6 @@ final class RevertedControllerTest {
 
   @Test
   void nothingThatTheCurrentReplicasHoldIsLost() throws Exception {
-    cluster.awaitFeatureLevel();
     CsiVolume read = create("read");
     CsiVolume saved = create("saved");
     for (String machine : IMAGED) {

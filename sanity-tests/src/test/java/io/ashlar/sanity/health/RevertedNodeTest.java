@@ -27,7 +27,6 @@ final class RevertedNodeTest {
   @BeforeEach
   void start() throws Exception {
     cluster = new FaultyCluster(2);
-    cluster.awaitFeatureLevel();
   }
 
   @Test
@@ -47,7 +46,7 @@ final class RevertedNodeTest {
     cluster.act("shutdown", "node1");
     cluster.act("revert", "node1", "earlier");
     boot("node1");
-    cluster.awaitText("/status", "ashlar volume promote alone node1");
+    cluster.awaitText("/status", "ashlar volume salvage alone node1");
     cluster.awaitText("/status", "VolumeUnavailable");
     assertThatThrownBy(() -> pair.attach("node1")).hasMessageContaining("a current replica");
     assertThatThrownBy(() -> alone.attach("node1")).hasMessageContaining("accept the loss");
@@ -59,7 +58,7 @@ final class RevertedNodeTest {
     use(pair, "node2", "check", NEW);
     assertThat(cluster.ashlar("status")).contains("Data was lost");
 
-    cluster.ashlar("volume promote alone node1 --yes");
+    cluster.ashlar("volume salvage alone node1 --yes");
     use(alone, "node1", "check", OLD);
     cluster.awaitOk();
   }
@@ -76,11 +75,11 @@ final class RevertedNodeTest {
     cluster.act("poweroff", "node1");
     cluster.act("revert", "node1", "running");
     cluster.act("start", "node1");
-    cluster.awaitText("/status", "ashlar volume promote alone node1");
+    cluster.awaitText("/status", "ashlar volume salvage alone node1");
     alone.detach("node1");
     assertThatThrownBy(() -> alone.attach("node2")).hasMessageContaining("accept the loss");
 
-    cluster.ashlar("volume promote alone node1 --yes");
+    cluster.ashlar("volume salvage alone node1 --yes");
     use(alone, "node2", "check", OLD);
     cluster.awaitOk();
   }

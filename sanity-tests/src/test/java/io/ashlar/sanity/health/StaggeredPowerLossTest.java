@@ -28,7 +28,6 @@ final class StaggeredPowerLossTest {
   @Test
   void theLateNodesResyncByThemselves() throws Exception {
     cluster = new FaultyCluster(3, "--frail-disks");
-    cluster.awaitFeatureLevel();
     List<CsiVolume> volumes =
         List.of(cluster.volume("pair", "node1", 1), cluster.volume("triple", "node1", 2));
     for (CsiVolume volume : volumes) {

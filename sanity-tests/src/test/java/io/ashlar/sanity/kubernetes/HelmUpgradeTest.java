@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.sanity.compat.Release;
 import io.ashlar.sanity.internal.checks.Check;
 import io.ashlar.sanity.internal.checks.Check.Need;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-/** From the first release to this tree and back with Helm alone, under writes. */
+/** From the last release to this tree and back with Helm alone, under writes. */
 @NeedsMachines("controls which images the nodes have")
 @Check(
     name = "84-helm-upgrade",
@@ -36,7 +37,7 @@ final class HelmUpgradeTest extends KubernetesScenario {
   @Test
   void upgradesRollsBackDuringTheSoakAndRefusesALateRollback() throws Exception {
     addCloudDefaultClass();
-    installation.install(releaseWithImage("92c968b"));
+    installation.install(releaseWithImage(Release.latest().toString()));
     Writer writer = new Writer(kube, "upgraded", false).start("ashlar", "256Mi");
     String pod = writer.pod();
     List<String> holders = pods("device-holder");
@@ -44,16 +45,13 @@ final class HelmUpgradeTest extends KubernetesScenario {
     aMissingImageStopsNoDaemon();
     upgradesOnceEveryNodeHasTheImage();
     await("the level soaks", () -> ashlar("cluster", "get").contains("soak time"));
-    assertThat(ashlar("cluster", "get")).contains("1 of " + FeatureLevel.SUPPORTED);
-    assertThat(defaultMark()).isEqualTo("true");
-    assertThat(kube.kubectl("get", "ashlarvolumes", "-o", "wide"))
-        .as("a column of the new CRD")
-        .contains("MESSAGE");
+    assertThat(ashlar("cluster", "get"))
+        .contains(FeatureLevel.MINIMUM + " of " + FeatureLevel.SUPPORTED);
+    assertThat(defaultMark()).isEqualTo("false");
 
     kube.helm("rollback", "ashlar", "1", "--wait", TIMEOUT);
     installation.awaitRollout();
     assertThat(ashlar("volume", "list")).contains(writer.volume());
-    await("no drain guard is left", () -> kube.pods("ashlar.io/drain-guard").isEmpty());
 
     List<Long> pools = poolBytes();
     installation.beginUpgrade(

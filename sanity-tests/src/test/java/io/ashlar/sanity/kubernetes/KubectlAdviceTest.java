@@ -17,16 +17,20 @@ import org.junit.jupiter.api.Test;
     needs = Need.KUBERNETES,
     covers = {HEALTH, PLACEMENT})
 final class KubectlAdviceTest extends KubernetesScenario {
-  /** Only a cluster that began below feature level 3 puts replicas on spot nodes. */
+  /**
+   * Only a cluster that 0.2.0 or older has created puts replicas on spot nodes. It stores no
+   * defaults.
+   */
   @BeforeEach
   void installAsAnEarlyRelease() throws Exception {
     if (kube.field("daemonset/ashlar-node", ".metadata.name").isEmpty()) {
-      installation.install(kube.top(), NO_WARM_UP, "maxFeatureLevel=2", "featureLevelSoak=1s");
-      installation.beginUpgrade("maxFeatureLevel=0");
+      installation.install(kube.top(), NO_WARM_UP);
+      kube.kubectl(
+          "delete",
+          "ashlarcluster/defaults",
+          "--as=system:serviceaccount:ashlar:ashlar-controller");
+      kube.kubectl("rollout", "restart", "deployment/ashlar-controller");
       installation.awaitRollout();
-      await(
-          "the feature level has risen",
-          () -> !kube.field("ashlarcluster/features", ".status.record.level").equals("2"));
     }
     installation.awaitReady();
   }

@@ -54,7 +54,6 @@ final class ForwardingBenchmark {
 
   @BeforeEach
   void start() throws Exception {
-    cluster.awaitFeatureLevel();
     volume = CsiVolume.createShared(cluster, "disk", 128 << 20, Map.of("ashlar.io/replicas", "1"));
     attachAndMount(volume, "node1");
     attachAndMount(volume, "node2");

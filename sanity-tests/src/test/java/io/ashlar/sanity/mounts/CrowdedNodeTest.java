@@ -35,7 +35,6 @@ final class CrowdedNodeTest {
   @Test
   void sixtyVolumesMountAtOnceAfterARebootAndLeaveNoMetrics() throws Exception {
     TestCluster cluster = TestCluster.start(1, "--disk-size", "3G");
-    cluster.awaitFeatureLevel();
     List<PodVolume> volumes = new ArrayList<>();
     for (int i = 0; i < VOLUMES; i++) {
       PodVolume volume = claim(cluster, "job" + i, CsiVolume.EXT4, 16 << 20, "none");
@@ -61,7 +60,6 @@ final class CrowdedNodeTest {
   @Test
   void aCompressedVolumeThatIsLargerThanItsPoolIsScheduledAndRewound() throws Exception {
     TestCluster cluster = TestCluster.start(1, "--disk-size", "1G");
-    cluster.awaitFeatureLevel();
     PodVolume volume = claim(cluster, "logs", CsiVolume.BLOCK, 512 << 20, "lz4");
     fill(cluster, volume, "old");
     cluster.ashlar("snapshot create good --volume shop/logs");
@@ -80,7 +78,6 @@ final class CrowdedNodeTest {
   @Test
   void anExt4OfSixteenTebibytesGrowsOrTheStatusSaysWhyNot() throws Exception {
     TestCluster cluster = TestCluster.start(1, "--disk-size", "28G");
-    cluster.awaitFeatureLevel();
     PodVolume volume = claim(cluster, "huge", CsiVolume.EXT4, 16L << 40, "none");
     volume.attach(NODE);
     start(volume);

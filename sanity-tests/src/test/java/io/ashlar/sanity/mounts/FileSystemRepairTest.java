@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Pods cannot start, and an operator follows only what the status and the commands print. */
@@ -33,11 +32,6 @@ final class FileSystemRepairTest {
 
   @Nodes(3)
   static TestCluster cluster;
-
-  @BeforeAll
-  static void awaitFeatureLevel() {
-    cluster.awaitFeatureLevel();
-  }
 
   /** Leaves it attached and unstaged. The script gets the unmounted device as $0. */
   private static PodVolume corrupted(String type, boolean encrypted, String script)

@@ -68,7 +68,6 @@ final class IscsiTargetTest {
 
   @BeforeAll
   static void serve() throws Exception {
-    cluster.awaitFeatureLevel();
     volume =
         CsiVolume.create(
             cluster, "disk", 128 << 20, 1, CsiVolume.BLOCK, Map.of("ashlar.io/sector-size", "512"));

@@ -72,7 +72,6 @@ final class ParameterTableTest extends VolumeScenario {
 
   @BeforeAll
   static void addTarget() throws Exception {
-    cluster.awaitFeatureLevel();
     cluster.ashlar(
         "backup target set %s file://%s", TARGET, Files.createDirectory(folder.resolve(TARGET)));
   }

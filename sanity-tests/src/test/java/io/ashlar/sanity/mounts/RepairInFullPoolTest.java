@@ -37,7 +37,6 @@ final class RepairInFullPoolTest {
 
   /** Returns it detached. */
   private PodVolume afterPowerCut(String type) throws Exception {
-    cluster.awaitFeatureLevel();
     PodVolume volume =
         new PodVolume(
             cluster,

@@ -11,7 +11,6 @@ import io.ashlar.csi.v1.Snapshot;
 import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.Leftovers;
-import io.ashlar.sanity.compat.Release;
 import io.ashlar.sanity.internal.fixture.Scenario;
 import io.ashlar.sanity.internal.fixture.TestCluster;
 import io.ashlar.sanity.internal.fixture.Waits;
@@ -35,10 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Two nodes with 2G disks, and volumes with one replica that are removed after each test. With
- * {@code -Dashlar.release=true} the daemons are those of the oldest supported release.
- */
+/** Two nodes with 2G disks, and volumes with one replica that are removed after each test. */
 @Scenario
 abstract class VolumeScenario {
   static final String NODE = "node1";
@@ -54,9 +50,9 @@ abstract class VolumeScenario {
 
   @BeforeAll
   static void startCluster() throws Exception {
-    Path tree = Boolean.getBoolean("ashlar.release") ? Release.V0_1_0.tree() : Release.checkout();
-    cluster = TestCluster.start(2, "--tree", tree.toString());
-    cluster.cli(tree, "node", "cordon", OTHER); // or replicas would move away from a full pool
+
+    cluster = TestCluster.start(2);
+    cluster.cli("node", "cordon", OTHER); // or replicas would move away from a full pool
   }
 
   @AfterAll

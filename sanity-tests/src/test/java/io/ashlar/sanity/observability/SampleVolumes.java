@@ -16,7 +16,6 @@ record SampleVolumes(DevCluster cluster) {
    * Claims are recorded only at the newest feature level, which a new cluster reaches in seconds.
    */
   static SampleVolumes on(TestCluster cluster) {
-    cluster.awaitFeatureLevel();
     return new SampleVolumes(cluster);
   }
 

@@ -39,9 +39,7 @@ final class DivergedReplicasTest {
     cluster = TestCluster.start(2, "--tree", release.toString());
     diverge();
 
-    for (String machine : List.of("controller", "node1", "node2")) {
-      cluster.upgrade(machine, TOP);
-    }
+    cluster.upgradeStopped(Release.V0_5_0, List.of("node1", "node2"));
     useCli(TOP);
     Shell node1 = Shell.on(cluster, "node1", work);
     Waits.await(() -> status().contains("differ in 6144 blocks"));

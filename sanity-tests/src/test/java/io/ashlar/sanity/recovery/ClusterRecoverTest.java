@@ -2,7 +2,6 @@ package io.ashlar.sanity.recovery;
 
 import static io.ashlar.sanity.cluster.Report.say;
 import static io.ashlar.sanity.internal.checks.ProductFeature.RECOVERY;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
 import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
 import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
 import static io.ashlar.sanity.internal.fixture.Waits.await;
@@ -82,13 +81,14 @@ final class ClusterRecoverTest {
       attachAndMount(volume, "node1");
       write(volume, "first");
       volume.takeSnapshot("of-" + volume.id());
+      volume.unmount("node1");
+      volume.detach("node1");
       volumes.add(volume);
     }
-    for (String machine : MACHINES) {
-      cluster.upgrade(machine, TOP);
-      for (CsiVolume volume : volumes) {
-        cluster.cli("volume", "get", volume.id(), "--wait");
-      }
+    cluster.upgradeStopped(Release.V0_1_0, List.of("node1", "node2"));
+    for (CsiVolume volume : volumes) {
+      attachAndMount(volume, "node1");
+      cluster.cli("volume", "get", volume.id(), "--wait");
     }
     await(() -> hasCatalog("node1") && hasCatalog("node2"));
   }

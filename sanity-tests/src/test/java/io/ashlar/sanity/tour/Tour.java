@@ -25,7 +25,6 @@ final class Tour extends TestCluster {
     Files.createDirectory(work.resolve("mnt"));
     Files.createDirectory(work.resolve("backups"));
     boot(3, "--tls", "--nfs", "--loops", "4", "--zones", "3");
-    awaitFeatureLevel();
     ashlar("backup target set offsite file://%s/backups --poll-seconds 1", work);
   }
 

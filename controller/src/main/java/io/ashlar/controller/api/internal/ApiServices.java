@@ -1,6 +1,5 @@
 package io.ashlar.controller.api.internal;
 
-import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.controller.api.ClusterStatus;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.internal.node.ClusterIdService;
@@ -11,14 +10,11 @@ import io.ashlar.controller.internal.trust.TrustService;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.keys.internal.KeyCopies;
 import io.ashlar.controller.nodes.NodeChannels;
-import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.ClaimUsers;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.telemetry.ControllerReports;
 import io.ashlar.controller.telemetry.NodeStats;
-import io.ashlar.model.NodeId;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -51,10 +47,6 @@ public record ApiServices(
   /** For one request. */
   public VolumeLookup lookup() {
     return new VolumeLookup(cluster(), services.records(), claims);
-  }
-
-  public Map<NodeId, NodeStatsReply> statsOfAllNodes() {
-    return stats.of(cluster().nodes().all().stream().map(NodeStatus::id).toList());
   }
 
   /** For one request. */

@@ -28,7 +28,6 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.internal.StandbyCoordinator;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -192,8 +191,6 @@ public record RestoreVolumes(
                 .setBlank(applying.blank())
                 .setApplied(restore.applied().map(Restore.Applied::backup).orElse(""))
                 .setNextSection(applying.nextSection())
-                .setRetainCoordinator(
-                    StandbyCoordinator.isRetained(volume)
-                        && cluster.volumes().allows(Feature.RETAINED_COORDINATORS)));
+                .setRetainCoordinator(StandbyCoordinator.isRetained(volume)));
   }
 }

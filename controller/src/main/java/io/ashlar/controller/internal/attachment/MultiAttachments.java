@@ -3,7 +3,6 @@ package io.ashlar.controller.internal.attachment;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
 import io.ashlar.controller.internal.request.VolumeRecords;
-import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
@@ -44,7 +43,6 @@ final class MultiAttachments {
   }
 
   VolumeRecord attach(AttachRequest request, NodeStatus node, Deadline deadline) {
-    VolumeUses.requireLevel(request.use(), cluster.volumes()::allowsLevel);
     boolean readOnly = request.readOnly() || request.use().readerOnly();
     for (int attempt = 1; ; attempt++) {
       Versioned<VolumeRecord> volume = records.require(request.volumeId());

@@ -1,7 +1,6 @@
 package io.ashlar.controller.internal.branch;
 
 import com.google.common.collect.Range;
-import io.ashlar.controller.internal.clone.CloneModes;
 import io.ashlar.controller.internal.parameter.ParameterLocks;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Checks;
@@ -128,7 +127,6 @@ public final class BranchService {
   }
 
   public Result create(Request request, Deadline deadline) {
-    CloneModes.requireLevel(cluster);
     if (request.sources.isEmpty() || request.sources.size() > CLAIMS_MAX) {
       throw Checks.invalid(
           "a branch takes 1 to %d claims, not %d", CLAIMS_MAX, request.sources.size());

@@ -2,34 +2,15 @@ package io.ashlar.controller.internal.clone;
 
 import io.ashlar.controller.internal.space.Ledger;
 import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.internal.Feature;
 import java.util.function.Supplier;
 
 /** Decides whether a new clone is linked. One that cannot be becomes a full clone. */
 public final class CloneModes {
   private CloneModes() {}
-
-  /** Earlier releases do not know the setting. */
-  public static void requireLevel(Cluster cluster, VolumeSpec spec) {
-    if (SourceLink.isWantedBy(spec)) {
-      requireLevel(cluster);
-    }
-  }
-
-  public static void requireLevel(Cluster cluster) {
-    if (!cluster.volumes().allows(Feature.LINKED_CLONES)) {
-      throw new RefusedException(
-          RefusedException.Kind.WRONG_STATE,
-          "linked clones need feature level %d: finish the upgrade ('ashlar cluster get' shows what"
-              + " it waits for)",
-          Feature.LINKED_CLONES.level());
-    }
-  }
 
   public static boolean mayLink(Cluster cluster, VolumeSpec spec, VolumeRecord source) {
     return SourceLink.isWantedBy(spec)
@@ -41,7 +22,6 @@ public final class CloneModes {
 
   /** Checks a change of an existing volume's parameters. */
   public static void requireChange(Cluster cluster, VolumeRecord volume, VolumeSpec next) {
-    requireLevel(cluster, next);
     Supplier<Ledger> ledger = () -> cluster.space().view().ledger();
     Family.of(cluster, volume).requireSharing(next, ledger);
     if (SourceLink.isKept(volume) && next.copies() > volume.spec().copies()) {

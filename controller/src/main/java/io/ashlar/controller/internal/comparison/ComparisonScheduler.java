@@ -16,7 +16,6 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.ComparisonProgress;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,8 +62,7 @@ public final class ComparisonScheduler implements AutoCloseable {
   }
 
   public void step() {
-    if (!cluster.nodes().isLivenessKnown()
-        || !cluster.volumes().allows(Feature.REPLICA_COMPARISON)) {
+    if (!cluster.nodes().isLivenessKnown()) {
       return;
     }
     List<String> due = new ArrayList<>();

@@ -11,7 +11,6 @@ import io.ashlar.controller.state.internal.Comparison;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -30,13 +29,6 @@ public final class ComparisonService {
 
   /** Starts a comparison, or joins the one in progress. Does not wait for it. */
   public Versioned<VolumeRecord> verify(String volumeId) {
-    if (!cluster.volumes().allows(Feature.REPLICA_COMPARISON)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "comparing replicas needs cluster feature level %d: finish the upgrade; 'ashlar cluster"
-              + " get' shows what the level waits for",
-          Feature.REPLICA_COMPARISON.level());
-    }
     long id = cluster.rng().nextLong();
     return update(volumeId, record -> begun(record, id));
   }

@@ -11,7 +11,6 @@ import io.ashlar.controller.internal.resource.DeclaredResources;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.store.ClusterStore;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -57,31 +56,22 @@ public final class OperationReconciler {
     if (!cluster.nodes().haveSpoken()) {
       return;
     }
-    boolean enabled = cluster.volumes().allows(Feature.DECLARED_OPERATIONS);
+
     int era = cluster.clock().age().era();
-    if (enabled && horizonEra != era) {
+    if (horizonEra != era) {
       var _ = runner.horizonMillis();
       horizonEra = era;
     }
     resources
         .list(OperationSpec.KIND)
         .map(all -> all.stream().filter(it -> !isFinished(it)).toList())
-        .ifPresent(enabled ? this::advanceAll : this::refuseAll);
+        .ifPresent(this::advanceAll);
   }
 
   private static boolean isFinished(Declared<OperationSpec, OperationStatus> resource) {
     return resource.status().map(OperationStatus::conditions).stream()
         .flatMap(List::stream)
         .anyMatch(it -> FINISHED.equals(it.type()) && Condition.TRUE.equals(it.status()));
-  }
-
-  private void refuseAll(List<Declared<OperationSpec, OperationStatus>> unfinished) {
-    Progress refusal =
-        Progress.of(
-            State.FAILED,
-            "operations need feature level %d: finish the upgrade ('ashlar cluster get' shows what it waits for), or use the CLI"
-                .formatted(Feature.DECLARED_OPERATIONS.level()));
-    unfinished.forEach(it -> report(it, refusal));
   }
 
   private void advanceAll(List<Declared<OperationSpec, OperationStatus>> unfinished) {

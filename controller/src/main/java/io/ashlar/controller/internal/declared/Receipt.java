@@ -12,10 +12,10 @@ import java.util.List;
  * @param acceptedMillis also the time that identifies a rewind or a replacement in its volume
  */
 record Receipt(
-    @StoredAs(value = "requestedMillis", since = 5) Long requestedMillis,
-    @StoredAs(value = "acceptedMillis", since = 5) Long acceptedMillis,
-    @StoredAs(value = "plan", since = 5) Plan plan,
-    @StoredAs(value = "progress", since = 5) Progress progress) {
+    @StoredAs(value = "requestedMillis", omitEmpty = true) Long requestedMillis,
+    @StoredAs(value = "acceptedMillis", omitEmpty = true) Long acceptedMillis,
+    @StoredAs(value = "plan", omitEmpty = true) Plan plan,
+    @StoredAs(value = "progress", omitEmpty = true) Progress progress) {
   private static final int MESSAGE_LENGTH_MAX = 1000;
 
   /**

@@ -37,8 +37,8 @@ final class Receipts {
    * @param era of the store; a restored store has lost receipts, and gets a new era
    */
   record Horizon(
-      @StoredAs(value = "era", since = 5) Integer era,
-      @StoredAs(value = "millis", since = 5) Long millis) {}
+      @StoredAs(value = "era", omitEmpty = true) Integer era,
+      @StoredAs(value = "millis", omitEmpty = true) Long millis) {}
 
   private final ClusterStore store;
   private final Records<Receipt> receipts;

@@ -186,8 +186,7 @@ public record DiagnosisService(
               "unknown",
               "Node "
                   + node
-                  + " reports no timings: it has not opened the volume, is overloaded, or runs an"
-                  + " older release.",
+                  + " reports no timings: it has not opened the volume, or is overloaded.",
               seen));
     }
     String waitingFor = window.waitingFor(node, volume);

@@ -39,7 +39,7 @@ final class DiskMerge {
   private final Report report;
   private final LongPredicate adopted;
 
-  /** Whether this is a new process, and the feature level allows to record what it has lost. */
+  /** Whether this is a new process. */
   private final boolean judgesStart;
 
   private final Set<StartRules.Disk> facts = EnumSet.noneOf(StartRules.Disk.class);
@@ -47,11 +47,11 @@ final class DiskMerge {
   /**
    * @param adopted whether another node has adopted the disk from this one
    */
-  DiskMerge(RecordedDisks old, Report report, LongPredicate adopted, boolean keepsHistory) {
+  DiskMerge(RecordedDisks old, Report report, LongPredicate adopted) {
     this.old = old;
     this.report = report;
     this.adopted = adopted;
-    this.judgesStart = keepsHistory && old.instance() != report.instance;
+    this.judgesStart = old.instance() != report.instance;
   }
 
   /**

@@ -12,7 +12,6 @@ import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,9 +52,6 @@ public final class DiskRegistry {
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
   private final Map<NodeId, Long> writtenAtNanos = new ConcurrentHashMap<>();
   private volatile Index index;
-
-  /** Whether the feature level allowed to record absent disks, at the last write. */
-  private volatile boolean keepsHistory;
 
   public DiskRegistry(Records<NodeRecord> records, List<NodeRecord> known, Clock clock) {
     this.records = records;
@@ -109,7 +105,7 @@ public final class DiskRegistry {
     if (node.isEmpty()) {
       return of(id);
     }
-    return merged(node.get(), last, keepsHistory).orElse(RecordedDisks.of(node.get()));
+    return merged(node.get(), last).orElse(RecordedDisks.of(node.get()));
   }
 
   /** The nodes with absent or reverted disks. */
@@ -234,8 +230,7 @@ public final class DiskRegistry {
     List<NodeId> refreshes = new ArrayList<>();
     for (NodeRecord node : nodes) {
       Heard last = heard.get(node.id());
-      Optional<RecordedDisks> next =
-          Optional.ofNullable(last).flatMap(it -> merged(node, it, keepsHistory));
+      Optional<RecordedDisks> next = Optional.ofNullable(last).flatMap(it -> merged(node, it));
       if (next.isEmpty()) {
         continue;
       }
@@ -275,18 +270,15 @@ public final class DiskRegistry {
   /** Writes the node's last report into its record, unless that has a newer one. */
   public void flush(NodeId node) {
     Heard last = heard.get(node);
-    if (last != null && records.allows(Feature.DISK_ADOPTION)) {
-      boolean history = records.allows(Feature.NODE_IDENTITY);
-      keepsHistory = history;
-      var _ =
-          records.update(
-              node.value(), it -> merged(it, last, history).map(it::withDisks).orElse(it));
+    if (last != null) {
+
+      var _ = records.update(node.value(), it -> merged(it, last).map(it::withDisks).orElse(it));
       writtenAtNanos.put(node, clock.nanos());
     }
   }
 
   /** Empty if the record is as new as the report, or must not change during an adoption. */
-  private Optional<RecordedDisks> merged(NodeRecord node, Heard last, boolean history) {
+  private Optional<RecordedDisks> merged(NodeRecord node, Heard last) {
     RecordedDisks old = RecordedDisks.of(node);
     Report report = last.report;
     boolean newer =
@@ -302,9 +294,9 @@ public final class DiskRegistry {
         last.previous.filter(it -> it.instance() == old.instance() && isLater(it, old));
     RecordedDisks base = old;
     if (previous.isPresent()) {
-      base = new DiskMerge(old, previous.get(), adopted, history).result(/* alive= */ false);
+      base = new DiskMerge(old, previous.get(), adopted).result(/* alive= */ false);
     }
-    return Optional.of(new DiskMerge(base, report, adopted, history).result(!isSilent(last)));
+    return Optional.of(new DiskMerge(base, report, adopted).result(!isSilent(last)));
   }
 
   /** Of two reports of one process. */

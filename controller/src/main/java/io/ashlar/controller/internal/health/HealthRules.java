@@ -265,7 +265,7 @@ public final class HealthRules {
           "no in-sync replica is left: "
               + loss.replicas()
               + promotable
-                  .map(node -> "; 'ashlar volume promote' can use the outdated replica on " + node)
+                  .map(node -> "; 'ashlar volume salvage' can use the outdated replica on " + node)
                   .orElse(""));
     }
     return loss.hasLostBlocks() && !loss.acknowledged()

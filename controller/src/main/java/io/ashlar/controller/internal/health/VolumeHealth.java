@@ -26,17 +26,6 @@ public record VolumeHealth(
     boolean awaitingReports,
     boolean resyncStalled,
     boolean diverged) {
-  /** Without a diverged replica. */
-  public VolumeHealth(
-      HealthReport report,
-      DataLoss observedLoss,
-      DataLoss loss,
-      Optional<NodeId> promotable,
-      boolean repairable,
-      boolean awaitingReports,
-      boolean resyncStalled) {
-    this(report, observedLoss, loss, promotable, repairable, awaitingReports, resyncStalled, false);
-  }
 
   public VolumeHealth withReport(HealthReport next) {
     return new VolumeHealth(

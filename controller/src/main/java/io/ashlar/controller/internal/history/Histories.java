@@ -13,7 +13,6 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Snapshot;
-import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,10 +36,6 @@ public record Histories(Cluster cluster, Backups backups) {
   public record Backups(
       Function<String, List<Versioned<BackupRecord>>> withTerm, Supplier<String> clusterId) {
     public static final Backups NONE = new Backups(_ -> List.of(), () -> "");
-  }
-
-  public boolean recordsLineage() {
-    return cluster.volumes().allows(Feature.LINEAGE);
   }
 
   public Lineage lineageOf(VolumeRecord volume) {
@@ -234,8 +229,7 @@ public record Histories(Cluster cluster, Backups backups) {
     Restore restore = RestoreChanges.of(volume);
     String source = restore.source().volume();
     Lineage before = lineageOf(volume);
-    if (!recordsLineage()
-        || restore.applied().isEmpty()
+    if (restore.applied().isEmpty()
         || source.equals(volume.id().value())
         || (!asStandby && before.knows(source))) {
       return volume;

@@ -6,7 +6,6 @@ import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.StoredAs;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -27,7 +26,7 @@ public final class TrustedTime {
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(5);
   private static final String KEY = "time";
 
-  record Saved(@StoredAs(value = "millis", since = 6) Long millis) {}
+  record Saved(@StoredAs(value = "millis", omitEmpty = true) Long millis) {}
 
   private final Records<Saved> records;
   private final ClusterTime time;
@@ -46,7 +45,7 @@ public final class TrustedTime {
   public void step() {
     boolean due =
         savedNanos.isEmpty() || time.nanos() - savedNanos.getAsLong() >= SAVE_INTERVAL.toNanos();
-    if (!records.allows(Feature.TRUSTED_TIME) || !(due || time.needsConfirmation())) {
+    if (!(due || time.needsConfirmation())) {
       return;
     }
     Optional<Versioned<Saved>> stored = records.get(KEY);

@@ -7,7 +7,6 @@ import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,11 +34,8 @@ public record PendingNotes(
     if (!lineage.forkedFrom().isEmpty()) {
       notes.add(HistoryNotes.of(new HistoryNotes.Promotion(lineage.cluster(), volume)));
     }
-    if (volumes.allows(Feature.TAKEOVER_NOTES)) {
-      notes.add(
-          HistoryNotes.of(
-              new HistoryNotes.Takeover(lineage.cluster(), volume, lineage.forkPoint())));
-    }
+    notes.add(
+        HistoryNotes.of(new HistoryNotes.Takeover(lineage.cluster(), volume, lineage.forkPoint())));
     return notes.stream();
   }
 
@@ -58,7 +54,7 @@ public record PendingNotes(
           .ifPresent(
               it -> pending.addAll(missing(target, it.predecessor(), promotionNotes(id, it))));
     }
-    return pending.isEmpty() || volumes.allows(Feature.HISTORY_NOTES) ? pending : List.of();
+    return pending;
   }
 
   private List<String> missing(String target, String volume, Stream<String> notes) {

@@ -13,7 +13,6 @@ import io.ashlar.controller.state.backup.internal.MirrorRecord;
 import io.ashlar.controller.state.backup.internal.MirrorRecord.Group;
 import io.ashlar.controller.state.backup.internal.MirrorRecord.Phase;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,11 +53,7 @@ public final class MirrorReconciler {
   public List<String> due() {
     List<Versioned<MirrorRecord>> all = catalog.mirrors.cached().all();
     memories.keySet().retainAll(all.stream().map(Versioned::key).toList());
-    // Custom resources can be written before the nodes are upgraded.
-    return all.stream()
-        .filter(it -> !isBackingOff(it) && catalog.mirrors.allows(Feature.MIRRORS))
-        .map(Versioned::key)
-        .toList();
+    return all.stream().filter(it -> !isBackingOff(it)).map(Versioned::key).toList();
   }
 
   /** While this controller does not lead, since a listing that it remembers gets old. */

@@ -12,7 +12,6 @@ import io.ashlar.controller.state.internal.RecordedDisks;
 import io.ashlar.controller.state.internal.RecordedDisks.DiskSet;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,10 +70,9 @@ public record AdoptionService(Cluster cluster) {
     if (refusals.isEmpty()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
-          "node %s has reported no disks since feature level %d, so none can be told from an"
+          "node %s has reported no disks so far, so none can be told from an"
               + " outdated copy. Start the new machine under the old node's name instead",
-          from,
-          Feature.DISK_ADOPTION.level());
+          from);
     }
     throw new RefusedException(Kind.WRONG_STATE, "%s", String.join("; ", refusals));
   }
@@ -96,13 +94,6 @@ public record AdoptionService(Cluster cluster) {
     if (from.equals(to)) {
       throw new RefusedException(
           Kind.INVALID, "node %s cannot adopt its own disks: it opens them at its start", from);
-    }
-    if (!cluster.volumes().allows(Feature.DISK_ADOPTION)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "adoption needs feature level %d: finish the upgrade; 'ashlar cluster get' shows what it"
-              + " waits for",
-          Feature.DISK_ADOPTION.level());
     }
     if (cluster.nodes().find(to).isEmpty()) {
       throw NodeOperations.notFound(to.value());

@@ -9,7 +9,6 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.env.Clock;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Durability;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,9 +61,6 @@ public final class FlushRecorder {
   }
 
   private void collect() {
-    if (!nodes.allows(Feature.DURABILITY)) {
-      return;
-    }
     FlushReports reports = cluster.nodes().observations().flushes();
     List<NodeRecord> stored = nodes.cached().values();
     stored.forEach(node -> node.flushes().forEach(mark -> reports.add(node.id(), mark)));

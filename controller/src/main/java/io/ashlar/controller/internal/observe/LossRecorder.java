@@ -9,7 +9,6 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +37,7 @@ public final class LossRecorder implements AutoCloseable {
   }
 
   public void step() {
-    if (cluster.nodes().isLivenessKnown() && cluster.volumes().allows(Feature.LOSS_RECORDS)) {
+    if (cluster.nodes().isLivenessKnown()) {
       changes.forEach(
           (key, record) ->
               record
@@ -85,9 +84,7 @@ public final class LossRecorder implements AutoCloseable {
         loss.replicas().isEmpty()
             && coordinator.isPresent()
             && cluster.nodes().isHeard(coordinator.get().node());
-    return runs || !cluster.volumes().allows(Feature.DURABILITY)
-        ? record
-        : cluster.nodes().observations().flushes().applyTo(record);
+    return runs ? record : cluster.nodes().observations().flushes().applyTo(record);
   }
 
   private boolean isVerificationDue(String key) {

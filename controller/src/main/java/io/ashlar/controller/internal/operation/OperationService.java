@@ -18,7 +18,6 @@ import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -69,8 +68,7 @@ public record OperationService(
         id -> cluster().cachedVolume(id.value()).filter(visible.volume),
         lookup::displayName,
         it -> it.spec().claim().isPresent() || lookup.claim(it).isPresent(),
-        it -> Cancellation.canRestartRebuild(cluster(), it),
-        cluster().volumes().allows(Feature.OPERATION_REVERSAL));
+        it -> Cancellation.canRestartRebuild(cluster(), it));
   }
 
   /** The first of its volumes that cannot serve it, with the reason. */

@@ -38,14 +38,12 @@ import java.util.stream.Stream;
  * @param records finds the other volumes of an operation
  * @param claimed whether a claim has the volume, which a cancellation then must not delete
  * @param restartable whether the volume's incomplete replicas can be deleted
- * @param reversible whether the feature level lets a committed operation be reversed
  */
 record RecordedOperations(
     Function<VolumeId, Optional<VolumeRecord>> records,
     Function<VolumeRecord, String> names,
     Predicate<VolumeRecord> claimed,
-    Predicate<VolumeRecord> restartable,
-    boolean reversible) {
+    Predicate<VolumeRecord> restartable) {
   /** An operation on several volumes comes from one of them. */
   Stream<Operation> of(VolumeRecord volume) {
     Stream<Operation> replacement =
@@ -202,7 +200,7 @@ record RecordedOperations(
   }
 
   private Status rewindStatus(List<VolumeRecord> members) {
-    boolean reverses = reversible && Rewind.isReversible(members);
+    boolean reverses = Rewind.isReversible(members);
     List<Rewind> all = members.stream().map(it -> it.rewind().orElseThrow()).toList();
     Rewind.Phase phase =
         all.stream().map(Rewind::phase).min(Comparator.naturalOrder()).orElseThrow();
@@ -275,8 +273,7 @@ record RecordedOperations(
                   true);
           case SWITCHING ->
               state.failure().isEmpty()
-                  ? Status.running(
-                      "switching", "the claim's scheduled pods to be deleted", reversible)
+                  ? Status.running("switching", "the claim's scheduled pods to be deleted", true)
                   : Status.running(
                       "reversing",
                       "Kubernetes to accept PersistentVolume " + state.before().volumeName(),

@@ -22,7 +22,6 @@ import io.ashlar.model.Attachment;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -187,9 +186,7 @@ public final class RepairReconciler {
             .setFsType(volume.fsType())
             .setDryRun(repair.dryRun())
             .setProceed(proceed)
-            .setLossAcknowledged(
-                DataLoss.of(volume).acknowledged()
-                    && cluster.volumes().allows(Feature.CAUSE_REPORTS));
+            .setLossAcknowledged(DataLoss.of(volume).acknowledged());
     if (volume.key().isPresent() && !volume.key().get().needsClusterKey()) {
       // If the Secret is unreadable, the node uses that of a pod's last attempt.
       request.putAllSecrets(secrets.apply(volume.id()));

@@ -13,7 +13,6 @@ import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.FileSystemRepair;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.util.Optional;
 
 /** Requests file system repairs, which {@link RepairReconciler} carries out. */
@@ -21,13 +20,6 @@ public record RepairService(Cluster cluster, VolumeRecords records) {
 
   /** Returns at once. Joins an unfinished repair of the same kind. */
   public VolumeRecord begin(String volumeId, boolean dryRun) {
-    if (!cluster.volumes().allows(Feature.FILE_SYSTEM_REPAIRS)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "a repair needs feature level %d: finish the upgrade ('ashlar cluster get' shows what it"
-              + " waits for)",
-          Feature.FILE_SYSTEM_REPAIRS.level());
-    }
     return records
         .update(volumeId, volume -> begun(volume, dryRun))
         .orElseThrow(() -> VolumeRecords.notFound(volumeId))

@@ -16,7 +16,6 @@ import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -75,12 +74,6 @@ public record Browser(Catalog catalog, Movers movers, TargetCredentials credenti
       Optional<NodeId> candidate,
       ReadFilesRequest.Builder request,
       Consumer<ReadFilesRequest.Builder> open) {
-    if (!catalog.targets.allows(Feature.FILE_BROWSING)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "reading files needs feature level %d: finish the upgrade",
-          Feature.FILE_BROWSING.level());
-    }
     NodeId node =
         candidate.orElseThrow(
             () -> new RefusedException(Kind.IN_PROGRESS, "no node that can read it is reachable"));

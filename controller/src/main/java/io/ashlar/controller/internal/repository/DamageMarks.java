@@ -4,9 +4,7 @@ import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.state.backup.BackupRecord;
-import io.ashlar.controller.store.Records;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,9 +15,6 @@ import java.util.stream.Collectors;
 
 /** Records which backups cannot be restored. Only a verification that passes removes the mark. */
 public record DamageMarks(Catalog catalog, Movers movers, Events events) {
-  public BackupRecord marked(BackupRecord backup, String why) {
-    return backup.damagedBy(why, records().allows(Feature.DAMAGE_MARKS));
-  }
 
   /** Marks what a backup's job has found, except that backup. */
   public void markOthers(BackupRecord finder, Map<String, String> reasons) {
@@ -42,9 +37,9 @@ public record DamageMarks(Catalog catalog, Movers movers, Events events) {
                 .filter(it -> it.value().good() && it.value().target().equals(target))
                 .ifPresent(
                     found -> {
-                      catalog.update(id, now -> now.good() ? marked(now, why) : now);
+                      catalog.update(id, now -> now.good() ? now.damagedBy(why) : now);
                       var _ = movers.cancel(found.value().attempt()); // a verification
-                      marked.add(marked(found.value(), why));
+                      marked.add(found.value().damagedBy(why));
                     }));
     marked.stream()
         .collect(Collectors.groupingBy(BackupRecord::volumeId, TreeMap::new, Collectors.toList()))
@@ -64,9 +59,5 @@ public record DamageMarks(Catalog catalog, Movers movers, Events events) {
             damaged.size() == 1 ? "" : " and %d earlier".formatted(damaged.size() - 1),
             newest.target(),
             newest.problem()));
-  }
-
-  private Records<BackupRecord> records() {
-    return catalog.backups;
   }
 }

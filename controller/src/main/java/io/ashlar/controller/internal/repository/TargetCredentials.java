@@ -18,7 +18,6 @@ import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.seal.DataKey;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -108,20 +107,6 @@ public record TargetCredentials(Catalog catalog, BackupEnvironment environment, 
 
   TargetAccess withoutKey(TargetSpec spec) {
     spec.validate();
-    if (spec.needsLevel() && !catalog.targets.allows(Feature.TARGET_OPTIONS)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "this target needs feature level %d: finish the upgrade",
-          Feature.TARGET_OPTIONS.level());
-    }
-    if (spec.onAzure()
-        && spec.workloadIdentity()
-        && !catalog.targets.allows(Feature.AZURE_WORKLOAD_IDENTITY)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "workloadIdentity on Azure needs feature level %d: finish the upgrade",
-          Feature.AZURE_WORKLOAD_IDENTITY.level());
-    }
     Map<String, String> secret = secret(spec.secret());
     TargetAccess access =
         TargetAccess.newBuilder()

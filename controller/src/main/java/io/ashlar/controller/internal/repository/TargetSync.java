@@ -22,7 +22,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -165,7 +164,7 @@ public final class TargetSync {
     return keyed
         .target()
         .withOpen(listing.open)
-        .withRefusedNotes(listing.notesRefused && catalog.targets.allows(Feature.REFUSED_NOTES))
+        .withRefusedNotes(listing.notesRefused)
         .listed(warning);
   }
 
@@ -186,10 +185,7 @@ public final class TargetSync {
               return all;
             });
     List<String> open =
-        found.values().stream()
-            .filter(it -> it.getOpen() && catalog.targets.allows(Feature.TARGET_OPTIONS))
-            .map(ManifestRef::getBackupId)
-            .toList();
+        found.values().stream().filter(it -> it.getOpen()).map(ManifestRef::getBackupId).toList();
     List<ManifestRef> listed = List.copyOf(found.values());
     Map<String, String> lost = new TreeMap<>();
     for (Versioned<BackupRecord> stored : known) {
@@ -222,30 +218,13 @@ public final class TargetSync {
         unreadable.add(ref.getVolumeId(), text.getDamage());
       } else if (!text.getJson().isEmpty() && catalog.byId(ref.getBackupId()).isEmpty()) {
         Manifest manifest = Manifest.parse(text.getJson());
-        if (!catalog.backups.allows(Feature.LINEAGE)) {
-          manifest = manifest.withHistory(Optional.empty(), Optional.empty()).withHookFailure("");
-        } else if (!catalog.backups.allows(Feature.FORMER_NAMES)) {
-          manifest =
-              manifest.withHistory(
-                  manifest.lineage().map(it -> it.withFormerNames(Stream.empty())),
-                  manifest.intervalSeconds());
-        }
         if (!catalog.backups.allows(Feature.NAMESPACE_OWNERS)) {
           manifest = manifest.withoutNamespaceUid();
         }
-        if (!catalog.backups.allows(Feature.MIRROR_MEMBERS)) {
-          manifest = manifest.withMembers(List.of());
-        }
-        catalog.backups.create(
-            ref.getBackupId(),
-            BackupRecord.discovered(
-                name,
-                catalog.backups.allows(Feature.SWITCHOVERS)
-                    ? manifest
-                    : manifest.withSwitchover("", "")));
+        catalog.backups.create(ref.getBackupId(), BackupRecord.discovered(name, manifest));
       }
     }
-    if (!listed.isEmpty() && catalog.backups.allows(Feature.BACKUP_COPIES)) {
+    if (!listed.isEmpty()) {
       listed.stream()
           .collect(
               Collectors.groupingBy(ManifestRef::getVolumeId, TreeMap::new, Collectors.toList()))

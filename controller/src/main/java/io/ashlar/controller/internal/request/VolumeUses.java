@@ -1,12 +1,8 @@
 package io.ashlar.controller.internal.request;
 
-import io.ashlar.controller.state.RefusedException;
-import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeUse;
-import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 
 /** The combinations of access type and access mode that volumes support. */
 public final class VolumeUses {
@@ -56,19 +52,6 @@ public final class VolumeUses {
     Optional<String> reason = unsupportedReason(use);
     if (reason.isPresent()) {
       throw Checks.invalid("%s", reason.get());
-    }
-  }
-
-  /** Access from several nodes needs a feature level that the cluster may not have reached. */
-  public static void requireLevel(VolumeUse use, IntPredicate reached) {
-    int level = use.block() ? Feature.MULTI_ATTACHMENT.level() : Feature.SHARES.level();
-    if (use.multiNode() && !reached.test(level)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "ReadWriteMany and ReadOnlyMany%s need cluster feature level %d: upgrade all nodes and"
-              + " controllers, and remove --max-feature-level",
-          use.block() ? " for raw block" : "",
-          level);
     }
   }
 

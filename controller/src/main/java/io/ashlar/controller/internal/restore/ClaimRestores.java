@@ -37,7 +37,6 @@ import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -124,13 +123,6 @@ public record ClaimRestores(
   }
 
   private VolumeRecord begin(RestoreFrom from, VolumeRequest request, Deadline deadline) {
-    if (!cluster.volumes().allows(Feature.RESTORE_FROM)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "%s needs cluster feature level %d: finish the upgrade",
-          VolumeParameter.RESTORE_FROM.key(),
-          Feature.RESTORE_FROM.level());
-    }
     String name = from.target();
     TargetRecord target = awaitListing(name, request, deadline);
     ClaimChoice choice = choice(name, namesOf(target), request);

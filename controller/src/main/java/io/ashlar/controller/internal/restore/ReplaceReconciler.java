@@ -113,8 +113,7 @@ public final class ReplaceReconciler {
   /** Gives up until the claim names the incoming volume. */
   private Step attemptSwitch(
       Versioned<VolumeRecord> volume, Replacement state, Versioned<VolumeRecord> incoming) {
-    if (!holds.allowsReversal()
-        || RollbackTransitions.isAttached(incoming.value())
+    if (RollbackTransitions.isAttached(incoming.value())
         || claims.templateOf(incoming.value()).isPresent()) {
       return switchOver(volume, state, incoming);
     }
@@ -197,7 +196,7 @@ public final class ReplaceReconciler {
         VolumeUpdate.ofSize(
                 SizeRange.atLeast(
                     Math.max(displaced.spec().sizeBytes(), incoming.spec().sizeBytes())))
-            .applied(incoming.withTrash(Optional.empty()), true);
+            .applied(incoming.withTrash(Optional.empty()));
 
     // Only a recovered record can be in use here.
     Optional<String> waiting =

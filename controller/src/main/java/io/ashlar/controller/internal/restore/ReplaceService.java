@@ -22,7 +22,6 @@ import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,13 +51,6 @@ public record ReplaceService(
   /** Refuses if a volume with this use and size cannot take the displaced one's place now. */
   public Replacement.Binding requireReplaceable(
       VolumeRecord displaced, VolumeUse use, long sizeBytes) {
-    if (!cluster.volumes().allows(Feature.REPLACEMENTS)) {
-      throw new RefusedException(
-          RefusedException.Kind.WRONG_STATE,
-          "replacing a claim's data needs feature level %d: finish the upgrade ('ashlar cluster"
-              + " get' shows what it waits for)",
-          Feature.REPLACEMENTS.level());
-    }
     VolumeHolds holds = new VolumeHolds(cluster, claims);
     Exclusion.require(displaced, Exclusion.Request.REPLACE);
     holds.requireNoMigration(displaced, Exclusion.Request.REPLACE);
@@ -193,9 +185,7 @@ public record ReplaceService(
     if (!replacement.failure().isEmpty()) {
       return replacement;
     }
-    boolean reversible =
-        replacement.phase() == Replacement.Phase.SWITCHING
-            && new VolumeHolds(cluster, claims).allowsReversal();
+    boolean reversible = replacement.phase() == Replacement.Phase.SWITCHING;
     if (!replacement.precedesSwitch() && !reversible) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,

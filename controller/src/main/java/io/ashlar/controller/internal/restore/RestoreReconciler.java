@@ -35,7 +35,6 @@ import io.ashlar.controller.state.backup.internal.StandbyCoordinator;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -156,8 +155,7 @@ public record RestoreReconciler(
       case UNKNOWN, UNRECOGNIZED -> RestoreChanges.with(volume, further);
       case DONE ->
           RestoreChanges.applied(
-              retains() ? StandbyCoordinator.finished(volume) : volume,
-              Manifest.parse(status.getManifest()));
+              StandbyCoordinator.finished(volume), Manifest.parse(status.getManifest()));
       case INTERRUPTED, FAILED, DAMAGED ->
           RestoreChanges.with(
               RestoreChanges.released(volume),
@@ -270,13 +268,7 @@ public record RestoreReconciler(
             .orElseThrow(
                 () -> new RefusedException(Kind.UNREACHABLE, "no in-sync replica is reachable"));
     String job = volume.id() + "/" + cluster.randomId();
-    return retains()
-        ? StandbyCoordinator.attached(volume, to, job)
-        : RestoreChanges.attached(volume, to, job);
-  }
-
-  private boolean retains() {
-    return cluster.volumes().allows(Feature.RETAINED_COORDINATORS);
+    return StandbyCoordinator.attached(volume, to, job);
   }
 
   private VolumeRecord followed(VolumeRecord volume) {

@@ -88,9 +88,7 @@ public final class RewindReconciler {
         members.stream()
             .filter(it -> of(it).phase() == Rewind.Phase.STARTING && of(it).failure().isEmpty())
             .findFirst();
-    if (unreversed.isPresent()
-        && holds.allowsReversal()
-        && of(members.getFirst()).failure().equals(Rewind.CANCELLED)) {
+    if (unreversed.isPresent() && of(members.getFirst()).failure().equals(Rewind.CANCELLED)) {
       return reverse(unreversed.get());
     }
     Optional<Versioned<VolumeRecord>> preparing =

@@ -33,14 +33,12 @@ import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Feature;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -192,15 +190,7 @@ public final class RewindService {
 
   /** The same, if {@code once} admits it for the first volume. */
   public VolumeRecord begin(List<String> volumeIds, String to, boolean safetySnapshot, Once once) {
-    int level =
-        Set.copyOf(volumeIds).size() > 1 ? Feature.GROUP_REWINDS.level() : Feature.REWINDS.level();
-    if (!cluster.volumes().allowsLevel(level)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "a rewind needs feature level %d: finish the upgrade ('ashlar cluster get' shows what it"
-              + " waits for), or use 'ashlar volume rollback'",
-          level);
-    }
+
     List<Plan> plans = plan(volumeIds, to);
     List<String> obstacles =
         plans.stream().flatMap(it -> it.obstacles().stream()).distinct().toList();
@@ -314,7 +304,7 @@ public final class RewindService {
         && !abandon(first, rewind, Rewind.CANCELLED).failure().isEmpty()) {
       return;
     }
-    if (holds.allowsReversal() && first.equals(volume.id()) && reverse(first, rewind)) {
+    if (first.equals(volume.id()) && reverse(first, rewind)) {
       return;
     }
     List<VolumeRecord> rolling =

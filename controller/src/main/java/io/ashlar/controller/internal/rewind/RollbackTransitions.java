@@ -19,10 +19,7 @@ import java.util.Optional;
 public final class RollbackTransitions {
   private RollbackTransitions() {}
 
-  /**
-   * @param tracksStart whether the feature level lets coordinators record the first write
-   */
-  static VolumeRecord request(VolumeRecord record, VolumeSnapshot to, boolean tracksStart) {
+  static VolumeRecord request(VolumeRecord record, VolumeSnapshot to) {
 
     if (record.membership().rollback() == to.number() && !RecoveredRollback.isInDoubt(record)) {
       return record;
@@ -39,17 +36,15 @@ public final class RollbackTransitions {
       throw new RefusedException(Kind.NOT_FOUND, "snapshot '%s' does not exist", to.name());
     }
 
-    return rollingBack(record, to, tracksStart);
+    return rollingBack(record, to);
   }
 
-  private static VolumeRecord rollingBack(
-      VolumeRecord record, VolumeSnapshot to, boolean tracksStart) {
+  private static VolumeRecord rollingBack(VolumeRecord record, VolumeSnapshot to) {
     boolean intact = record.membership().rollback() == 0 || record.membership().canCancelRollback();
     // The record takes the snapshot's format state, which a cancellation could not restore.
     boolean sameFormat = record.format() == to.format() && record.fsType().equals(to.fsType());
     VolumeRecord next = RollbackJob.released(record).rollingBack(to);
-    return next.withMembership(
-        next.membership().withRollbackUnstarted(tracksStart && intact && sameFormat));
+    return next.withMembership(next.membership().withRollbackUnstarted(intact && sameFormat));
   }
 
   /**
@@ -147,7 +142,9 @@ public final class RollbackTransitions {
         next = SnapshotChanges.going(next, snapshot.number());
       }
     }
-    return RollbackJob.begun(rollingBack(next, safety.get(), false), 0)
+    next = rollingBack(next, safety.get());
+    // The volume is partly rewound, so a cancellation would not leave it as it was.
+    return RollbackJob.begun(next.withMembership(next.membership().withRollbackUnstarted(false)), 0)
         .withHistory(
             VolumeHistory.withoutPending(record)
                 .with(

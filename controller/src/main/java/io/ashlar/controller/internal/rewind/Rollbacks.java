@@ -14,7 +14,6 @@ import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,10 +37,8 @@ record Rollbacks(Cluster cluster) {
       Duration listingTime,
       boolean committed,
       Function<UnaryOperator<VolumeRecord>, Optional<Versioned<VolumeRecord>>> write) {
-    boolean tracksStart = cluster.volumes().allows(Feature.ROLLBACK_CANCELLATION);
-    boolean hasJobs = cluster.volumes().allows(Feature.ROLLBACK_JOBS);
-    if (RollbackTransitions.request(volume, to, tracksStart).equals(volume)
-        && (!hasJobs || RollbackJob.isRunning(volume))) {
+
+    if (RollbackTransitions.request(volume, to).equals(volume) && RollbackJob.isRunning(volume)) {
       var _ = write.apply(UnaryOperator.identity());
       return;
     }
@@ -63,17 +60,15 @@ record Rollbacks(Cluster cluster) {
               }
               return write.apply(
                   now -> {
-                    VolumeRecord next = RollbackTransitions.request(now, to, tracksStart);
-                    return hasJobs
-                        ? RollbackJob.begun(RollbackJob.released(next), space.finalBytes())
-                            .withHistory(
-                                VolumeHistory.withoutPending(now)
-                                    .with(
-                                        new Reversion(
-                                            cluster.platform().epochMillis(),
-                                            to.number(),
-                                            now.snapshots().lastNumber())))
-                        : next;
+                    VolumeRecord next = RollbackTransitions.request(now, to);
+                    return RollbackJob.begun(RollbackJob.released(next), space.finalBytes())
+                        .withHistory(
+                            VolumeHistory.withoutPending(now)
+                                .with(
+                                    new Reversion(
+                                        cluster.platform().epochMillis(),
+                                        to.number(),
+                                        now.snapshots().lastNumber())));
                   });
             })
         .ifPresent(it -> CatalogPublisher.publishNow(cluster, it));

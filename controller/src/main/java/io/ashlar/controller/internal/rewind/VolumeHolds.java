@@ -15,7 +15,6 @@ import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,10 +46,6 @@ public record VolumeHolds(Cluster cluster, Optional<ClaimObjects> claims) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE, "%s", String.join("; ", obstacles));
     }
-  }
-
-  public boolean allowsReversal() {
-    return cluster.volumes().allows(Feature.OPERATION_REVERSAL);
   }
 
   /** Why pods could not use the volume, with the remedy. */

@@ -12,7 +12,6 @@ import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.state.backup.internal.Drill;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -134,9 +133,6 @@ public record Drills(Cluster cluster, Catalog catalog, Events events) {
 
   /** Does nothing if the backup's drill has changed since it was read. */
   void begin(BackupRecord backup, String mode) {
-    if (mode.equals(Drill.MOUNT) && !catalog.backups.allows(Feature.FILE_BROWSING)) {
-      return;
-    }
     catalog.update(
         backup.id(),
         now -> {

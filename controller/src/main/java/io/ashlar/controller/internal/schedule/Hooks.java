@@ -13,7 +13,6 @@ import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.Attempt;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Deque;
@@ -76,7 +75,7 @@ public final class Hooks {
 
   /** Empty if no pod of these volumes has a hook. */
   Optional<Run> of(List<VolumeRecord> volumes, Duration interval) {
-    if (port.isEmpty() || !cluster.volumes().allows(Feature.HOOKS)) {
+    if (port.isEmpty()) {
       return Optional.empty();
     }
     // One namespace must not keep others paused, or without snapshots, beyond the next run.

@@ -52,25 +52,7 @@ public record Services(
       WrappingKeys keys,
       TrashPolicy trash,
       Histories.Backups backups,
-      Optional<TrustedTime> trustedTime) {
-    /** With no trash, no backups and no orchestrator. */
-    public Ports(
-        Cluster cluster,
-        Attention attention,
-        VolumeWatch watch,
-        ClaimSource claims,
-        WrappingKeys keys) {
-      this(
-          cluster,
-          attention,
-          watch,
-          claims,
-          keys,
-          TrashPolicy.OFF,
-          Histories.Backups.NONE,
-          Optional.empty());
-    }
-  }
+      Optional<TrustedTime> trustedTime) {}
 
   /**
    * @param callWait the longest that a request waits; below a millisecond, none ever does

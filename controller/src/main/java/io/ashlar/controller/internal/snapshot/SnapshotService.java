@@ -27,7 +27,6 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -302,7 +301,7 @@ public final class SnapshotService {
 
   /** Like {@link #delete}, but the snapshot remains usable as the base of a delta. */
   public void deleteKeepingBookmark(String snapshotId) {
-    delete(snapshotId, cluster.volumes().allows(Feature.BOOKMARKS));
+    delete(snapshotId, true);
   }
 
   private static VolumeRecord bookmarked(VolumeRecord record, int number) {
@@ -523,18 +522,14 @@ public final class SnapshotService {
       SnapshotContent snapshot, Optional<Snapshot> base, long fromBlock) {
     VolumeId volume = snapshot.volume().id();
     int number = snapshot.info().number();
-    // Every node then knows base versions, so the base may even be deleted between two pages.
-    boolean byVersion = base.isPresent() && cluster.volumes().allows(Feature.BOOKMARKS);
+    // By its version, so that the base may even be deleted between two pages.
     String failure = "no in-sync replica is reachable";
     for (NodeId node : snapshot.nodes()) {
       if (cluster.nodes().isReachable(node)) {
         try {
-          return byVersion
+          return base.isPresent()
               ? cluster.agents().listBlocksSince(node, volume, number, base.get(), fromBlock)
-              : cluster
-                  .agents()
-                  .listBlocks(
-                      node, volume, number, base.map(Snapshot::number).orElse(0), fromBlock);
+              : cluster.agents().listBlocks(node, volume, number, 0, fromBlock);
         } catch (AgentException failed) {
           failure = failed.getMessage();
         }

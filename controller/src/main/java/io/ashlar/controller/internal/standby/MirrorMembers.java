@@ -11,7 +11,6 @@ import io.ashlar.controller.state.backup.internal.MirrorSpec;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,9 +41,7 @@ public final class MirrorMembers {
         members.addAll(membersOf(mirror));
       }
     }
-    return members.isEmpty() || catalog.backups.allows(Feature.MIRROR_MEMBERS)
-        ? List.copyOf(members)
-        : List.of();
+    return List.copyOf(members);
   }
 
   private List<Versioned<MirrorRecord>> primariesIn(String target) {

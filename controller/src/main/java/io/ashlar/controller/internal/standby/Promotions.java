@@ -16,7 +16,6 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.RollbackJob;
-import io.ashlar.model.internal.Feature;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -113,8 +112,6 @@ public record Promotions(
     }
     VolumeRecord done = histories.restored(RestoreChanges.finished(reverted), true);
     // The half-applied blocks are in no snapshot, so their rollback needs no space.
-    return done.membership().rollback() != 0 && cluster.volumes().allows(Feature.ROLLBACK_JOBS)
-        ? RollbackJob.begun(done, 0)
-        : done;
+    return done.membership().rollback() != 0 ? RollbackJob.begun(done, 0) : done;
   }
 }

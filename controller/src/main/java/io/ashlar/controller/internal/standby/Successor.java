@@ -12,7 +12,6 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -56,9 +55,7 @@ public record Successor(String volume, List<BackupRecord> backups, Optional<Stri
                 of(
                     holder,
                     source.target(),
-                    catalog.backups.allows(Feature.STANDBY_FOLLOWS_CLAIM)
-                        ? mismatch(holder, history.branch(source.volume()), standby)
-                        : Optional.of("the cluster's upgrade is not finished")));
+                    mismatch(holder, history.branch(source.volume()), standby)));
   }
 
   private static Successor of(Branch holder, String target, Optional<String> mismatch) {

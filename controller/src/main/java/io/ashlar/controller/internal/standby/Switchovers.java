@@ -22,7 +22,6 @@ import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.state.internal.Exclusion;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,15 +51,6 @@ public record Switchovers(
   private static final Duration WITNESS_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration WITNESS_POLL = Duration.ofMillis(100);
 
-  private void requireLevel() {
-    if (!cluster.volumes().allows(Feature.SWITCHOVERS)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "a switchover needs cluster feature level %d: finish the upgrade",
-          Feature.SWITCHOVERS.level());
-    }
-  }
-
   /**
    * Repeating it joins the demotion, or begins again if its backup has failed.
    *
@@ -69,7 +59,6 @@ public record Switchovers(
    */
   public List<VolumeRecord> demote(
       List<VolumeRecord> volumes, String targetName, String keySecret) {
-    requireLevel();
     require(
         !volumes.isEmpty()
             && volumes.stream().map(VolumeRecord::id).distinct().count() == volumes.size(),
@@ -305,7 +294,6 @@ public record Switchovers(
 
   /** Promotes the standby and those of its group, if that loses no write of their sources. */
   public VolumeRecord takeOver(VolumeRecord standby) {
-    requireLevel();
     String target = RestoreChanges.of(standby).source().target();
     targets.requireWritable(target);
     awaitListing(standby);

@@ -49,13 +49,6 @@ final class VolumeFindings {
       boolean stalled,
       NetworkFindings.Impact network,
       Set<Cause> causes) {
-    Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified, boolean stalled) {
-      this(subject, assessed, verified, stalled, NetworkFindings.Impact.NONE, Set.of());
-    }
-
-    Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified) {
-      this(subject, assessed, verified, false);
-    }
 
     HealthReport health() {
       return assessed.report();
@@ -95,7 +88,7 @@ final class VolumeFindings {
               "lost every in-sync replica; an outdated one survives",
               "Bring back the missing disks. If they are gone, detach the volume, and continue from"
                   + " older data:",
-              "ashlar volume promote VOLUME NODE"),
+              "ashlar volume salvage VOLUME NODE"),
           new Rule(
               Severity.CRITICAL,
               FindingCode.DATA_LOST,

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The record of revoked nodes. Pure. Times are in seconds since 1970; 0 is never. */
-public record Revocations(@StoredAs(value = "nodes", since = 3) List<Entry> nodes) {
+public record Revocations(@StoredAs(value = "nodes", omitEmpty = true) List<Entry> nodes) {
   static final Revocations NONE = new Revocations(List.of());
 
   /** Also covers what a controller issues whose clock is ahead, or that has yet to hear of it. */
@@ -30,7 +30,7 @@ public record Revocations(@StoredAs(value = "nodes", since = 3) List<Entry> node
       @StoredAs(value = "node", identity = true) String node,
       @StoredAs("certificates") long certificates,
       @StoredAs("tokens") long tokens,
-      @StoredAs(value = "rejoined", since = 4) Optional<Boolean> rejoined) {}
+      @StoredAs(value = "rejoined", omitEmpty = true) Optional<Boolean> rejoined) {}
 
   public Revocations {
     nodes = nodes == null ? List.of() : List.copyOf(nodes);

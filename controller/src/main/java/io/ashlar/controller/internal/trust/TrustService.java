@@ -4,10 +4,8 @@ import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.TrustReport;
 import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +58,6 @@ public final class TrustService {
 
   /** Returns at once, and joins a rotation that is in progress. */
   public void beginRotation() {
-    requireLevel("rotating the authority");
     trust.refresh();
     Authorities now = trust.authorities();
     if (!now.isRotating()) {
@@ -95,7 +92,7 @@ public final class TrustService {
         .forEach(
             (node, revoked) -> {
               long issued = issuedAt(new NodeId(node));
-              if (issued > revoked && cluster.volumes().allows(Feature.REJOIN_RECORDS)) {
+              if (issued > revoked) {
                 trust.noteRejoined(node, issued);
               }
             });
@@ -136,26 +133,7 @@ public final class TrustService {
 
   /** The node need not have registered: its token may have leaked before. */
   public void revoke(NodeId node, boolean tokensOnly) {
-    requireLevel("revocation");
     trust.revoke(node, tokensOnly);
-  }
-
-  /** Below the feature level of revocations, deleting a node revokes nothing. */
-  public void revokeDeleted(NodeId node) {
-    if (cluster.volumes().allows(Feature.REVOCATIONS)) {
-      trust.revoke(node, false);
-    }
-  }
-
-  private void requireLevel(String what) {
-    if (!cluster.volumes().allows(Feature.REVOCATIONS)) {
-      throw new RefusedException(
-          RefusedException.Kind.WRONG_STATE,
-          "%s needs feature level %d: finish the upgrade; 'ashlar cluster get' shows what it waits"
-              + " for",
-          what,
-          Feature.REVOCATIONS.level());
-    }
   }
 
   /** Of the signing authority, and of the nodes as they last reported. */

@@ -14,7 +14,6 @@ import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -52,9 +51,6 @@ public final class ClaimLabelSync {
   }
 
   public void step() {
-    if (!cluster.volumes().allows(Feature.VOLUME_SETTINGS)) {
-      return;
-    }
     refusedAtNanos.values().removeIf(at -> clock.nanos() - at > RETRY_DELAY.toNanos());
     metadataWrittenAtNanos
         .values()
@@ -69,7 +65,7 @@ public final class ClaimLabelSync {
         claims
             .reread(volume.value().id(), claim)
             .filter(now -> isPending(volume.value(), now))
-            .ifPresent(now -> sync(volume, now.storable(cluster.volumes()::allowsLevel)));
+            .ifPresent(now -> sync(volume, now));
       }
     }
   }
@@ -99,8 +95,7 @@ public final class ClaimLabelSync {
             .claim()
             .filter(it -> it.isSameClaim(claim) && !it.metadata().equals(claim.metadata()))
             .isPresent()
-        && !metadataWrittenAtNanos.containsKey(volume.id())
-        && cluster.volumes().allows(Feature.CLAIM_METADATA);
+        && !metadataWrittenAtNanos.containsKey(volume.id());
   }
 
   private void recordMetadata(Versioned<VolumeRecord> volume, ClaimState claim) {
@@ -151,8 +146,7 @@ public final class ClaimLabelSync {
   /** Labels of unknown age may be older than the volume's values, so they are only recorded. */
   private void adopt(Versioned<VolumeRecord> volume, ClaimState claim) {
     VolumeRecord record = volume.value();
-    VolumeRecord left =
-        cluster.volumes().allows(Feature.LINEAGE) ? VolumeHistory.leavingClaim(record) : record;
+    VolumeRecord left = VolumeHistory.leavingClaim(record);
     if (cluster
         .volumes()
         .swap(volume, left.withSpec(record.spec().withClaim(claim, Map.of())))

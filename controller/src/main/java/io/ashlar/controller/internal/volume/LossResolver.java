@@ -21,7 +21,6 @@ import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.Durability;
 import io.ashlar.model.internal.Durability.Departure;
-import io.ashlar.model.internal.Feature;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -168,9 +167,7 @@ final class LossResolver {
     if (seen.isPresent() && seen.get().promisedEpoch() > membership.epoch()) {
       membership = MembershipRules.aboveEpoch(membership, seen.get().promisedEpoch());
     }
-    if (cluster.volumes().allows(Feature.DURABILITY)) {
-      membership = membership.withDurable(Durability.restartedAt(membership.epoch()));
-    }
+    membership = membership.withDurable(Durability.restartedAt(membership.epoch()));
     VolumeRecord next =
         record
             .withMembership(membership)

@@ -13,14 +13,12 @@ import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 
 /** Resolves the settings of a new volume from its source, its classes and its claim, which wins. */
 public final class NewVolumeSettings {
@@ -105,9 +103,8 @@ public final class NewVolumeSettings {
         .filter(on -> on || parameters.containsKey(key) || labels.containsKey(key));
   }
 
-  public VolumeSpec spec(
-      long sizeBytes, Optional<SnapshotContent> source, IntPredicate levelReached) {
-    boolean upgraded = levelReached.test(Feature.VOLUME_SETTINGS.level());
+  public VolumeSpec spec(long sizeBytes, Optional<SnapshotContent> source) {
+
     return new VolumeSpec(
             request.name(),
             sizeBytes,
@@ -117,14 +114,13 @@ public final class NewVolumeSettings {
             Parameters.storable(parameters),
             Parameters.storable(labels),
             request.uses(),
-            settings(source, levelReached),
-            upgraded ? allowedTopologies() : List.of(),
-            claim.filter(_ -> upgraded).map(it -> it.storable(levelReached)))
-        .withSize(sizeBytes, upgraded ? request.size().requiredBytes() : 0);
+            settings(source),
+            allowedTopologies(),
+            claim)
+        .withSize(sizeBytes, request.size().requiredBytes());
   }
 
-  private Map<String, String> settings(
-      Optional<SnapshotContent> source, IntPredicate levelReached) {
+  private Map<String, String> settings(Optional<SnapshotContent> source) {
     Map<String, String> settings = new TreeMap<>(effective.settings());
     String sectorsOfSource =
         source.isPresent()
@@ -134,9 +130,7 @@ public final class NewVolumeSettings {
       settings.put(SECTOR_SIZE.key(), sectorsOfSource);
       settings.remove(SECTOR_SIZE.key(), SECTOR_SIZE.defaultValue());
     }
-    if (source.isPresent()
-        && isReadByDataMover()
-        && levelReached.test(Feature.LINKED_CLONES.level())) {
+    if (source.isPresent() && isReadByDataMover()) {
       settings.put(VolumeParameter.CLONE_MODE.key(), "linked");
     }
     return settings;

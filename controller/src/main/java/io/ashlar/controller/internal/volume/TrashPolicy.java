@@ -2,7 +2,6 @@ package io.ashlar.controller.internal.volume;
 
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.backup.RestoreChanges;
@@ -11,7 +10,6 @@ import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.Durations;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -39,14 +37,6 @@ public record TrashPolicy(Optional<Duration> keepDeleted, Optional<ClaimObjects>
         || RestoreChanges.active(volume).filter(it -> !it.wasPrimary()).isPresent()) {
       return Optional.empty();
     }
-    if (!cluster.volumes().allows(Feature.TRASH)) {
-      throw new RefusedException(
-          RefusedException.Kind.WRONG_STATE,
-          "volume %s belongs in the trash, which needs feature level %d: finish the upgrade"
-              + " ('ashlar cluster get' shows what it waits for), or set its keep-deleted to 0",
-          volume.id(),
-          Feature.TRASH.level());
-    }
     Optional<ClaimTemplate> claim = claims.flatMap(it -> it.templateOf(volume));
     if (isTemporary(volume, claim)) {
       return Optional.empty();
@@ -61,9 +51,7 @@ public record TrashPolicy(Optional<Duration> keepDeleted, Optional<ClaimObjects>
     if (!own.isEmpty()) {
       return Durations.parse(own);
     }
-    // Below the trash's feature level, the default must not refuse every deletion.
-    Duration keep =
-        keepDeleted.orElse(cluster.volumes().allows(Feature.TRASH) ? KEEP_DEFAULT : Duration.ZERO);
+    Duration keep = keepDeleted.orElse(KEEP_DEFAULT);
     // A tool that cannot apply its manifest may delete the claim and create it again.
     boolean outdated = volume.spec().claimMetadata().flatMap(ClaimMetadata::outdatedIn).isPresent();
     return outdated && keep.compareTo(KEEP_OUTDATED) < 0 ? KEEP_OUTDATED : keep;

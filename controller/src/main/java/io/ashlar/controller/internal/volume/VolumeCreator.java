@@ -37,7 +37,6 @@ import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -130,11 +129,7 @@ final class VolumeCreator {
     switch (request.source()) {
       case Empty _ -> {
         VolumeSpec spec =
-            settings.spec(
-                Sizes.forNew(request.size(), request.uses()),
-                Optional.empty(),
-                cluster.volumes()::allowsLevel);
-        DiskClassChecks.requireLevel(cluster, spec);
+            settings.spec(Sizes.forNew(request.size(), request.uses()), Optional.empty());
         Placement.Plan plan =
             place(spec, Optional.empty(), wanted.seed.isPresent(), settings.preferred());
         if (plan.chosen().size() + plan.shortfalls().size() < spec.copiesToWrite()) {
@@ -170,7 +165,6 @@ final class VolumeCreator {
   private SortedMap<String, String> validate(VolumeRequest request) {
     Checks.requireName(request.name());
     VolumeUses.requireSupported(request.uses());
-    request.uses().forEach(use -> VolumeUses.requireLevel(use, cluster.volumes()::allowsLevel));
     Checks.requireSmall("secrets", request.secrets());
     SortedMap<String, String> parameters = Parameters.ofClass(request.parameters());
     Map<String, String> attributes = Parameters.mutable(request.mutableParameters());
@@ -214,9 +208,7 @@ final class VolumeCreator {
           VolumeShape.of(source.get().volume()),
           VolumeShape.of(request.uses(), sizeBytes));
     }
-    VolumeSpec spec = settings.spec(sizeBytes, source, cluster.volumes()::allowsLevel);
-    DiskClassChecks.requireLevel(cluster, spec);
-    CloneModes.requireLevel(cluster, spec);
+    VolumeSpec spec = settings.spec(sizeBytes, source);
     // Placement would not notice, since a clone starts in the class of its source.
     source.ifPresent(it -> DiskClassChecks.requireChange(cluster, it.volume().spec(), spec));
     List<Map<String, String>> preferred = settings.preferred();
@@ -433,7 +425,6 @@ final class VolumeCreator {
             wanted
                 .request
                 .lineage()
-                .filter(_ -> cluster.volumes().allows(Feature.LINEAGE))
                 .map(it -> VolumeHistory.withLineage(record, it))
                 .orElse(record))
         .map(Versioned::value);

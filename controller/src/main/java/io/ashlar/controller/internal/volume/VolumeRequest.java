@@ -116,11 +116,6 @@ public record VolumeRequest(
         Optional.of(next));
   }
 
-  public VolumeRequest withTopology(Topology next) {
-    return new VolumeRequest(
-        name, size, uses, parameters, mutableParameters, secrets, source, next, lineage);
-  }
-
   /** With these in addition to its own. */
   public VolumeRequest withSecrets(Map<String, String> more) {
     Map<String, String> all = new TreeMap<>(secrets);

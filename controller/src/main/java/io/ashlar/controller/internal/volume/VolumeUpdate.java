@@ -20,12 +20,9 @@ public record VolumeUpdate(Optional<SizeRange> size, ParameterUpdate parameters)
         && parameters.isAppliedTo(spec);
   }
 
-  /**
-   * @param storesRequestedSize whether the feature level has that field
-   */
-  public VolumeRecord applied(VolumeRecord record, boolean storesRequestedSize) {
+  public VolumeRecord applied(VolumeRecord record) {
     VolumeSpec next = applied(record.spec());
-    if (storesRequestedSize && next.sizeBytes() != record.spec().sizeBytes()) {
+    if (next.sizeBytes() != record.spec().sizeBytes()) {
       next = next.withSize(next.sizeBytes(), size.orElseThrow().requiredBytes());
     }
     return record.withSpec(next);

@@ -12,7 +12,6 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -43,7 +42,7 @@ final class VolumeUpdater {
     DiskClassChecks.requireChange(cluster, before.spec(), update.applied(before.spec()));
     CloneModes.requireChange(cluster, before, update.applied(before.spec()));
     Capacity.requireWritable(cluster, before, update.applied(before.spec()));
-    boolean upgraded = cluster.volumes().allows(Feature.VOLUME_SETTINGS);
+
     Versioned<VolumeRecord> changed =
         records
             .update(
@@ -51,7 +50,7 @@ final class VolumeUpdater {
                 expected,
                 record -> {
                   update.size().ifPresent(_ -> Exclusion.require(record, Exclusion.Request.EXPAND));
-                  return update.applied(record, upgraded);
+                  return update.applied(record);
                 })
             .orElseThrow(() -> VolumeRecords.notFound(volumeId));
     return reconciliation

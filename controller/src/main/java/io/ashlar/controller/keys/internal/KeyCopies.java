@@ -10,7 +10,6 @@ import io.ashlar.keys.KeyException;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.StoredAs;
-import io.ashlar.model.internal.Feature;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +36,7 @@ public final class KeyCopies {
   /**
    * @param keys as {@link WrappedKey#wrappedBy} names them
    */
-  record Saved(@StoredAs(value = "keys", since = 5) List<String> keys) {
+  record Saved(@StoredAs(value = "keys", omitEmpty = true) List<String> keys) {
     Saved {
       keys =
           Objects.requireNonNullElse(keys, List.<String>of()).stream().distinct().sorted().toList();
@@ -81,10 +80,8 @@ public final class KeyCopies {
             .toList();
     Set<String> names = new HashSet<>(proofsByName().keySet());
     missing = needed.stream().filter(it -> !names.contains(it)).toList();
-    if (records.allows(Feature.KEY_COPIES)) {
-      records.get(RECORD).ifPresent(it -> it.value().keys().forEach(names::remove));
-      unsaved = names;
-    }
+    records.get(RECORD).ifPresent(it -> it.value().keys().forEach(names::remove));
+    unsaved = names;
   }
 
   /** The keys that data depends on, and of which no copy is known. */
@@ -110,9 +107,7 @@ public final class KeyCopies {
   public List<String> prove(List<String> proofs) {
     Map<String, String> own = proofsByName();
     Set<String> proven = Maps.filterValues(own, proofs::contains).keySet();
-    if (!proven.isEmpty()
-        && records.allows(Feature.KEY_COPIES)
-        && records.create(RECORD, new Saved(List.copyOf(proven))).isEmpty()) {
+    if (!proven.isEmpty() && records.create(RECORD, new Saved(List.copyOf(proven))).isEmpty()) {
       var _ =
           records.update(
               RECORD,

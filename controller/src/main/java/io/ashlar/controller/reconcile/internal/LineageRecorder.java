@@ -14,7 +14,6 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +40,6 @@ public final class LineageRecorder {
   /** The bindings that need no change. */
   private Map<VolumeId, ClaimState> recorded = Map.of();
 
-  private boolean recordsNames;
-
   public LineageRecorder(Cluster cluster, Histories histories, Optional<Claims> claims) {
     this.cluster = cluster;
     this.histories = histories;
@@ -53,11 +50,8 @@ public final class LineageRecorder {
     List<Versioned<VolumeRecord>> claimed =
         leads ? cluster.volumes().cached().where(CLAIMED) : List.of();
     Map<VolumeId, ClaimState> next = new HashMap<>();
-    if (!claimed.isEmpty() && histories.recordsLineage()) {
-      if (recordsNames != cluster.volumes().allows(Feature.FORMER_NAMES)) {
-        recordsNames = !recordsNames;
-        recorded = Map.of();
-      }
+    if (!claimed.isEmpty()) {
+
       Optional<Map<VolumeId, ClaimState>> bound = claims.map(Claims::bound);
       int budget = VOLUMES_PER_STEP;
       for (Versioned<VolumeRecord> volume : claimed) {
@@ -103,9 +97,7 @@ public final class LineageRecorder {
                 .superseding(withOrigin(lineage, volume, earlier), earlier)
                 .since(cluster.platform().epochMillis());
     Stream<String> names =
-        history.branches().stream()
-            .filter(it -> recordsNames && known.knows(it.volume()))
-            .flatMap(Branch::names);
+        history.branches().stream().filter(it -> known.knows(it.volume())).flatMap(Branch::names);
     Lineage next = known.withFormerNames(Stream.concat(known.formerNames().stream(), names));
     if (next.equals(lineage)) {
       return true;

@@ -23,7 +23,6 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -135,7 +134,7 @@ public final class Rebalancer {
     if (running.entrySet().removeIf(it -> hasEnded(it.getKey(), it.getValue()))) {
       nextSearchNanos = clock.nanos();
     }
-    if (clock.nanos() - nextSearchNanos < 0 || !cluster.volumes().allows(Feature.REBALANCING)) {
+    if (clock.nanos() - nextSearchNanos < 0) {
       return;
     }
     List<VolumeRecord> volumes = cluster.volumes().cached().values();

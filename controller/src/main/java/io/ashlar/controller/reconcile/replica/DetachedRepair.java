@@ -19,7 +19,6 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -66,15 +65,6 @@ public final class DetachedRepair {
     }
   }
 
-  /**
-   * @deprecated the scanner is not used
-   */
-  @Deprecated
-  public DetachedRepair(
-      Cluster cluster, Clock clock, Duration delay, MissingReplicaScanner unused) {
-    this(cluster, clock, delay);
-  }
-
   public DetachedRepair(Cluster cluster, Clock clock, Duration delay) {
     this.cluster = cluster;
     this.clock = clock;
@@ -119,7 +109,6 @@ public final class DetachedRepair {
   private boolean isRetained(VolumeRecord record) {
     NodeId node = StandbyCoordinator.nodeOf(record).orElseThrow();
     return StandbyCoordinator.isRetained(record)
-        && cluster.volumes().allows(Feature.RETAINED_COORDINATORS)
         && cluster.nodes().isReachable(node)
         && record.membership().members().stream()
             .anyMatch(it -> it.inSync() && it.node().equals(node));

@@ -46,11 +46,6 @@ public final class DrainPolicy {
         : record.spec().copiesToWrite();
   }
 
-  /** The replicas that outlast the drains under way, whether in sync yet or not. */
-  public static Stream<Member> remaining(NodeDirectory nodes, VolumeRecord record) {
-    return remaining(nodes, nodes.drains(), record);
-  }
-
   public static Stream<Member> remaining(NodeDirectory nodes, Drains drains, VolumeRecord record) {
     return record.replicas().stream()
         .filter(member -> member.state() != ReplicaState.FAILED)

@@ -58,10 +58,6 @@ public final class ReplicaAddition {
     }
   }
 
-  public ReplicaAddition(Cluster cluster, Clock clock) {
-    this(cluster, clock, Duration.ZERO);
-  }
-
   /**
    * @param replaceGrace how long a linked clone's source may wait for a lost replica
    */

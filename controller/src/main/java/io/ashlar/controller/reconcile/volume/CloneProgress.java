@@ -64,7 +64,7 @@ public final class CloneProgress {
       return cluster.nodes().isReachable(member.node())
           && cluster.agents().hydrate(member.node(), record.id(), start);
     } catch (AgentException failed) {
-      return false; // asked again at the next step; an older node refuses, and never defers
+      return false; // asked again at the next step
     }
   }
 

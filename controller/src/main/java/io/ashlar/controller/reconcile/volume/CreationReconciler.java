@@ -14,7 +14,6 @@ import io.ashlar.model.Member;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.View;
-import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -79,7 +78,7 @@ public final class CreationReconciler {
 
   /** New replicas need no comparison, unless they were cloned from ones that may differ. */
   private VolumeRecord withComparison(VolumeRecord record) {
-    if (!cluster.volumes().allows(Feature.REPLICA_COMPARISON) || record.comparison().isPresent()) {
+    if (record.comparison().isPresent()) {
       return record;
     }
     VolumeRecord born =

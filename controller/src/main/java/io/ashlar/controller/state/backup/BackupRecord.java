@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param notes the {@link HistoryNotes} of its volume, if it was the newest when they were listed
  */
 public record BackupRecord(
-    @StoredAs(value = "target", since = 2) String target,
+    @StoredAs(value = "target", omitEmpty = true) String target,
     @StoredAs("phase") Phase phase,
     @StoredAs("manifest") Manifest manifest,
     @StoredAs("options") Options options,
@@ -36,13 +36,11 @@ public record BackupRecord(
     @StoredAs("attempt") Attempt attempt,
     @StoredAs("doneBytes") long doneBytes,
     @StoredAs("totalBytes") long totalBytes,
-    @StoredAs(value = "damage", since = 3) String damage,
-    @StoredAs(value = "drill", since = 3) Optional<Drill> drill,
-    @StoredAs(value = "copies", since = 5) List<String> copies,
-    @StoredAs(value = "notes", since = 5) List<String> notes)
+    @StoredAs(value = "damage", omitEmpty = true) String damage,
+    @StoredAs(value = "drill", omitEmpty = true) Optional<Drill> drill,
+    @StoredAs(value = "copies", omitEmpty = true) List<String> copies,
+    @StoredAs(value = "notes", omitEmpty = true) List<String> notes)
     implements Indexed {
-  /** Below this feature level, only {@code verification} says that a backup is damaged. */
-  public static final int DAMAGE_LEVEL = 3;
 
   /** With 16 hex digits, names a snapshot that is deleted once no backup or standby needs it. */
   public static final String SNAPSHOT_PREFIX = "ashlar-backup-";
@@ -196,10 +194,7 @@ public record BackupRecord(
     return damage.isEmpty() ? attempt.message() : damage;
   }
 
-  /**
-   * @param lasting whether the cluster has reached {@link #DAMAGE_LEVEL}
-   */
-  public BackupRecord damagedBy(String why, boolean lasting) {
+  public BackupRecord damagedBy(String why) {
     Attempt ended = Attempt.ended(why);
     return new BackupRecord(
         target,
@@ -211,7 +206,7 @@ public record BackupRecord(
         ended,
         doneBytes,
         totalBytes,
-        lasting ? ended.message() : "",
+        ended.message(),
         drill,
         copies,
         notes);

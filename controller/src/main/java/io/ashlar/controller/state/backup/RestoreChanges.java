@@ -124,21 +124,6 @@ public final class RestoreChanges {
             });
   }
 
-  /**
-   * @deprecated services check the table of exclusions
-   */
-  @Deprecated
-  public static void requireConsistent(VolumeRecord volume) {
-    if (active(volume).filter(Restore::consistent).isPresent()) {
-      return;
-    }
-    if (active(volume).filter(Restore::follows).isPresent()) {
-      throw new RefusedException(
-          Kind.IN_PROGRESS, "standby %s is applying a backup", volume.spec().name());
-    }
-    requireFinished(volume);
-  }
-
   public static Restore of(VolumeRecord volume) {
     return volume.spec().restore().orElseThrow();
   }

@@ -21,10 +21,10 @@ import java.util.TreeMap;
 public record ScheduleRecord(
     @StoredAs("spec") ScheduleSpec spec,
     @StoredAs("sinceMillis") Long sinceMillis,
-    @StoredAs(value = "lastRun", since = 2) String lastRun,
-    @StoredAs(value = "message", since = 2) String message,
-    @StoredAs(value = "deletedMillis", since = 3) Map<String, Long> deletedMillis,
-    @StoredAs(value = "retention", since = 4) Optional<RetentionState> retention) {
+    @StoredAs(value = "lastRun", omitEmpty = true) String lastRun,
+    @StoredAs(value = "message", omitEmpty = true) String message,
+    @StoredAs(value = "deletedMillis", omitEmpty = true) Map<String, Long> deletedMillis,
+    @StoredAs(value = "retention", omitEmpty = true) Optional<RetentionState> retention) {
   public ScheduleRecord {
     lastRun = requireNonNullElse(lastRun, "");
     message = requireNonNullElse(message, "");

@@ -16,24 +16,24 @@ import java.util.stream.Stream;
  * describes the fields.
  */
 public record ScheduleSpec(
-    @StoredAs(value = "cron", since = 2) String cron,
-    @StoredAs(value = "timeZone", since = 2) String timeZone,
-    @StoredAs(value = "target", since = 2) String target,
-    @StoredAs(value = "namespace", since = 2) String namespace,
-    @StoredAs(value = "selector", since = 2) String selector,
-    @StoredAs(value = "volumes", since = 2) List<String> volumes,
+    @StoredAs(value = "cron", omitEmpty = true) String cron,
+    @StoredAs(value = "timeZone", omitEmpty = true) String timeZone,
+    @StoredAs(value = "target", omitEmpty = true) String target,
+    @StoredAs(value = "namespace", omitEmpty = true) String namespace,
+    @StoredAs(value = "selector", omitEmpty = true) String selector,
+    @StoredAs(value = "volumes", omitEmpty = true) List<String> volumes,
     @StoredAs("group") Boolean group,
     @StoredAs("keep") Integer keep,
     @StoredAs("suspend") Boolean suspend,
-    @StoredAs(value = "keepHourly", since = 3) Optional<Integer> keepHourly,
-    @StoredAs(value = "keepDaily", since = 3) Optional<Integer> keepDaily,
-    @StoredAs(value = "keepWeekly", since = 3) Optional<Integer> keepWeekly,
-    @StoredAs(value = "keepMonthly", since = 3) Optional<Integer> keepMonthly,
-    @StoredAs(value = "expireDeleted", since = 3) Optional<String> expireDeleted,
-    @StoredAs(value = "skipUnchanged", since = 3) Optional<Boolean> skipUnchanged,
-    @StoredAs(value = "drill", since = 3) Optional<String> drill,
-    @StoredAs(value = "drillEvery", since = 3) Optional<Integer> drillEvery,
-    @StoredAs(value = "drillKeySecret", since = 3) Optional<String> drillKeySecret) {
+    @StoredAs(value = "keepHourly", omitEmpty = true) Optional<Integer> keepHourly,
+    @StoredAs(value = "keepDaily", omitEmpty = true) Optional<Integer> keepDaily,
+    @StoredAs(value = "keepWeekly", omitEmpty = true) Optional<Integer> keepWeekly,
+    @StoredAs(value = "keepMonthly", omitEmpty = true) Optional<Integer> keepMonthly,
+    @StoredAs(value = "expireDeleted", omitEmpty = true) Optional<String> expireDeleted,
+    @StoredAs(value = "skipUnchanged", omitEmpty = true) Optional<Boolean> skipUnchanged,
+    @StoredAs(value = "drill", omitEmpty = true) Optional<String> drill,
+    @StoredAs(value = "drillEvery", omitEmpty = true) Optional<Integer> drillEvery,
+    @StoredAs(value = "drillKeySecret", omitEmpty = true) Optional<String> drillKeySecret) {
   private static final int DRILL_EVERY_MAX = 1000;
   private static final int KEEP_MAX = 900;
 
@@ -57,38 +57,6 @@ public record ScheduleSpec(
     drill = unless("", drill);
     drillEvery = requireNonNullElse(drillEvery, Optional.empty());
     drillKeySecret = unless("", drillKeySecret);
-  }
-
-  /** Keeps only the newest {@code keep}. */
-  public ScheduleSpec(
-      String cron,
-      String timeZone,
-      String target,
-      String namespace,
-      String selector,
-      List<String> volumes,
-      Boolean group,
-      Integer keep,
-      Boolean suspend) {
-    this(
-        cron,
-        timeZone,
-        target,
-        namespace,
-        selector,
-        volumes,
-        group,
-        keep,
-        suspend,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
   }
 
   /** A default is not stored, so that it needs no feature level. */

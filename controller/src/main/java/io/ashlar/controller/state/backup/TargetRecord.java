@@ -19,13 +19,13 @@ import java.util.Optional;
  */
 public record TargetRecord(
     @StoredAs("spec") TargetSpec spec,
-    @StoredAs(value = "observed", since = 2) String observed,
-    @StoredAs(value = "initialized", since = 2) String initialized,
+    @StoredAs(value = "observed", omitEmpty = true) String observed,
+    @StoredAs(value = "initialized", omitEmpty = true) String initialized,
     @StoredAs("available") Boolean available,
-    @StoredAs(value = "message", since = 2) String message,
-    @StoredAs(value = "key", since = 4) Optional<WrappedKey> key,
-    @StoredAs(value = "open", since = 4) List<String> open,
-    @StoredAs(value = "refusesNotes", since = 6) Optional<Boolean> refusesNotes) {
+    @StoredAs(value = "message", omitEmpty = true) String message,
+    @StoredAs(value = "key", omitEmpty = true) Optional<WrappedKey> key,
+    @StoredAs(value = "open", omitEmpty = true) List<String> open,
+    @StoredAs(value = "refusesNotes", omitEmpty = true) Optional<Boolean> refusesNotes) {
   /** How the message of such a target begins. */
   public static final String LOSES_OBJECTS =
       "something has deleted its marker or its key, which Ashlar writes again";

@@ -15,29 +15,28 @@ import java.util.Optional;
  * Where backups go, as the user wrote it. docs/reference/data-protection.md describes the fields.
  */
 public record TargetSpec(
-    @StoredAs(value = "url", since = 2) String url,
-    @StoredAs(value = "endpoint", since = 2) String endpoint,
-    @StoredAs(value = "region", since = 2) String region,
-    @StoredAs(value = "ca", since = 2) String ca,
-    @StoredAs(value = "secret", since = 2) String secret,
-    @StoredAs(value = "rate", since = 2) String rate,
+    @StoredAs(value = "url", omitEmpty = true) String url,
+    @StoredAs(value = "endpoint", omitEmpty = true) String endpoint,
+    @StoredAs(value = "region", omitEmpty = true) String region,
+    @StoredAs(value = "ca", omitEmpty = true) String ca,
+    @StoredAs(value = "secret", omitEmpty = true) String secret,
+    @StoredAs(value = "rate", omitEmpty = true) String rate,
     @StoredAs("workloadIdentity") Boolean workloadIdentity,
     @StoredAs("virtualHosted") Boolean virtualHosted,
     @StoredAs("readOnly") Boolean readOnly,
     @StoredAs("allowCrossNamespaceRestore") Boolean allowCrossNamespaceRestore,
     @StoredAs("pollSeconds") Integer pollSeconds,
-    @StoredAs(value = "encrypted", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "encrypted", omitEmpty = true) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<Boolean> encrypted,
-    @StoredAs(value = "keySecret", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "keySecret", omitEmpty = true) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<String> keySecret,
-    @StoredAs(value = "serverSideEncryption", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "serverSideEncryption", omitEmpty = true)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<String> serverSideEncryption,
-    @StoredAs(value = "kmsKeyId", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "kmsKeyId", omitEmpty = true) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<String> kmsKeyId,
-    @StoredAs(value = "asOf", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "asOf", omitEmpty = true) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<String> asOf) {
-  /** The feature level of Azure targets, and of the fields from {@code encrypted} on. */
-  public static final int LEVEL = 4;
 
   private static final String PATH = "(/(?!\\.\\.?(/|$))[-\\w.=+@]+){%d,32}/?";
 
@@ -58,38 +57,6 @@ public record TargetSpec(
     serverSideEncryption = ScheduleSpec.unless("", serverSideEncryption);
     kmsKeyId = ScheduleSpec.unless("", kmsKeyId);
     asOf = ScheduleSpec.unless("", asOf);
-  }
-
-  /** Without encryption. */
-  public TargetSpec(
-      String url,
-      String endpoint,
-      String region,
-      String ca,
-      String secret,
-      String rate,
-      Boolean workloadIdentity,
-      Boolean virtualHosted,
-      Boolean readOnly,
-      Boolean allowCrossNamespaceRestore,
-      Integer pollSeconds) {
-    this(
-        url,
-        endpoint,
-        region,
-        ca,
-        secret,
-        rate,
-        workloadIdentity,
-        virtualHosted,
-        readOnly,
-        allowCrossNamespaceRestore,
-        pollSeconds,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
   }
 
   /** Not in the constructor: an invalid custom resource stays readable, to show its error. */
@@ -165,11 +132,6 @@ public record TargetSpec(
     return url.startsWith("azure:");
   }
 
-  /** Whether a node below {@link #LEVEL} would ignore or refuse a part of it. */
-  public boolean needsLevel() {
-    return onAzure() || encrypts() || serverSideEncryption.isPresent() || asOf.isPresent();
-  }
-
   public long bytesPerSecond() {
     return rate.equals("0") ? 0 : ByteSizes.parse(rate.isEmpty() ? "200Mi" : rate);
   }
@@ -179,7 +141,7 @@ public record TargetSpec(
     return (endpoint + " " + url).strip();
   }
 
-  /** Without the unset fields, so that it equals that of 0.3.0 during an upgrade. */
+  /** Without the unset fields, because stored fingerprints are older than those fields. */
   String fingerprint() {
     return Sha256.hex(toString().replaceAll(", \\w+=Optional.empty", "")).substring(0, 16);
   }

@@ -23,7 +23,7 @@ public record ClaimTemplate(
     @StoredAs("labels") Map<String, String> labels,
     @StoredAs("annotations") Map<String, String> annotations,
     @StoredAs("keySecret") String keySecret,
-    @StoredAs(value = "original", since = 4) Optional<ClaimMetadata> original) {
+    @StoredAs(value = "original", omitEmpty = true) Optional<ClaimMetadata> original) {
   public ClaimTemplate {
     labels = new TreeMap<>(labels);
     annotations = new TreeMap<>(annotations);

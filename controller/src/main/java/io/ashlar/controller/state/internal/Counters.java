@@ -6,9 +6,7 @@ import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.EpochBudget;
-import io.ashlar.model.internal.Feature;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 
 /** The bounds of a volume's epochs and snapshot numbers, as the controller applies them. Pure. */
@@ -19,16 +17,6 @@ public final class Counters {
   private static final int TAG_DISTANCE = 1 << 16;
 
   private Counters() {}
-
-  /**
-   * Whether a change raises a counter to a value that only {@link Feature#WIDE_COUNTERS} allows.
-   */
-  public static boolean widens(Optional<VolumeRecord> before, VolumeRecord after) {
-    int epoch = before.map(it -> it.membership().epoch()).orElse(0);
-    int number = before.map(it -> it.snapshots().lastNumber()).orElse(0);
-    return after.membership().epoch() > Math.max(epoch, Version.RESERVE_EPOCH - 1)
-        || after.snapshots().lastNumber() > Math.max(number, Address.TAG_MAX);
-  }
 
   /**
    * Skips a number with the {@link Address} tag of the volume, or of a snapshot that it still has.

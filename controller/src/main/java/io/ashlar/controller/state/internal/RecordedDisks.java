@@ -29,8 +29,8 @@ public record RecordedDisks(
     @StoredAs("disks") List<Disk> disks,
     @StoredAs("claimants") List<String> claimants,
     @StoredAs("adoption") Optional<Adoption> adoption,
-    @StoredAs(value = "absent", since = 6) List<DiskSet> absent,
-    @StoredAs(value = "suspectStart", since = 6) Optional<String> suspectStart) {
+    @StoredAs(value = "absent", omitEmpty = true) List<DiskSet> absent,
+    @StoredAs(value = "suspectStart", omitEmpty = true) Optional<String> suspectStart) {
 
   public static final RecordedDisks NONE =
       new RecordedDisks(
@@ -50,7 +50,7 @@ public record RecordedDisks(
       @StoredAs("lsn") long lsn,
       @StoredAs("formerNodes") List<String> formerNodes,
       @StoredAs("claimVolume") String claimVolume,
-      @StoredAs(value = "revertedFrom", since = 6) Optional<Long> revertedFrom) {
+      @StoredAs(value = "revertedFrom", omitEmpty = true) Optional<Long> revertedFrom) {
 
     public Disk {
       formerNodes = formerNodes == null ? List.of() : List.copyOf(formerNodes);
@@ -115,7 +115,7 @@ public record RecordedDisks(
       @StoredAs(value = "node", identity = true) NodeId node,
       @StoredAs("pool") String pool,
       @StoredAs("opened") boolean opened,
-      @StoredAs(value = "absentDisk", since = 6) Optional<Long> absentDisk) {
+      @StoredAs(value = "absentDisk", omitEmpty = true) Optional<Long> absentDisk) {
 
     public Adoption {
       absentDisk = Objects.requireNonNullElse(absentDisk, Optional.empty());

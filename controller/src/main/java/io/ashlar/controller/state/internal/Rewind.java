@@ -32,8 +32,8 @@ public record Rewind(
     @StoredAs("generation") long generation,
     @StoredAs("workloads") List<ScaledWorkload> workloads,
     @StoredAs("failure") String failure,
-    @StoredAs(value = "unsaved", since = 4) Optional<Boolean> unsaved,
-    @StoredAs(value = "group", since = 4) Optional<Group> group) {
+    @StoredAs(value = "unsaved", omitEmpty = true) Optional<Boolean> unsaved,
+    @StoredAs(value = "group", omitEmpty = true) Optional<Group> group) {
 
   /** The failure of a rewind or a replacement that a user has cancelled. */
   public static final String CANCELLED = "it was cancelled";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.controller.internal.schedule.ClaimScheduleNames;
 import io.ashlar.controller.state.Sha256;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.backup.TestScheduleSpecs;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,6 @@ final class IdentitiesTest {
   }
 
   private static ScheduleSpec in(String namespace) {
-    return new ScheduleSpec("@daily", "", "", namespace, "", List.of(), false, 1, false);
+    return TestScheduleSpecs.of("@daily", "", "", namespace, "", List.of(), false, 1, false);
   }
 }

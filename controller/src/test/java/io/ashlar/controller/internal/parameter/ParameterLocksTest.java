@@ -73,7 +73,7 @@ final class ParameterLocksTest {
                 "locked=Replicas ashlar.io/encryption;replicas=2",
                 "replicas=02;compression=zstd",
                 null)
-            .spec(1 << 20, Optional.empty(), _ -> true);
+            .spec(1 << 20, Optional.empty());
     assertThat(spec.compression()).isEqualTo(Compression.ZSTD);
     assertThat(spec.settings()).containsEntry("ashlar.io/locked", "encryption,replicas");
   }
@@ -82,7 +82,7 @@ final class ParameterLocksTest {
   void aBackupDoesNotOverrideALockedDefault() {
     assertThat(
             create("locked=replicas", null, "replicas=0")
-                .spec(1 << 20, Optional.empty(), _ -> true)
+                .spec(1 << 20, Optional.empty())
                 .replicas())
         .isEqualTo(1);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.backup.TestManifestVolumes;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.backup.internal.history.HistoryNotes;
 import io.ashlar.backup.internal.history.OfflineHistory;
@@ -40,7 +41,7 @@ final class ClaimChoiceTest {
               "",
               "group-" + atMillis,
               volumes.length,
-              new Manifest.Volume(
+              TestManifestVolumes.of(
                   id, id, "shop", volume % 2 == 1 ? "a" : "b", "", Map.of(), "", "", List.of()),
               new Manifest.Point((int) atMillis, 1, atMillis, 1, 1, "FORMATTED", "ext4"),
               Manifest.Content.NONE);
@@ -51,7 +52,7 @@ final class ClaimChoiceTest {
   }
 
   private void damage(BackupRecord backup) {
-    all.set(all.indexOf(backup), backup.damagedBy("a pack is missing", true));
+    all.set(all.indexOf(backup), backup.damagedBy("a pack is missing"));
   }
 
   private Optional<BackupRecord> choose(String claim) {

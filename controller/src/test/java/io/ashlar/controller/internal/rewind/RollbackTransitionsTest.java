@@ -10,6 +10,7 @@ import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.RecordRecovered;
 import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -40,7 +41,7 @@ final class RollbackTransitionsTest {
 
   private static VolumeRecord created() {
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "pvc",
             1 << 20,
             0,
@@ -61,9 +62,13 @@ final class RollbackTransitionsTest {
         record.membership().withSnapshot(new Snapshot(number, number)));
   }
 
-  private static VolumeRecord request(VolumeRecord record, int snapshot, boolean upgraded) {
-    return RollbackTransitions.request(
-        record, record.snapshots().numbered(snapshot).orElseThrow(), upgraded);
+  /**
+   * @param tracksStart false for a request as release 0.1.0 stored it
+   */
+  private static VolumeRecord request(VolumeRecord record, int snapshot, boolean tracksStart) {
+    VolumeRecord next =
+        RollbackTransitions.request(record, record.snapshots().numbered(snapshot).orElseThrow());
+    return tracksStart ? next : next.withMembership(next.membership().withRollbackUnstarted(false));
   }
 
   @Test
@@ -104,7 +109,7 @@ final class RollbackTransitionsTest {
   }
 
   @Test
-  void theMarkIsStoredAndSentOnlyFromFeatureLevelTwo() {
+  void theMarkIsStoredAndSent() {
     RecordCodec<VolumeRecord> codec = new RecordCodec<>(VolumeRecord.class);
     assertThat(codec.write(request(volume, 2, false))).doesNotContain("rollbackUnstarted");
 
@@ -129,7 +134,9 @@ final class RollbackTransitionsTest {
                 4096,
                 true,
                 MembershipRules.view(last),
-                last.snapshots()));
+                last.snapshots(),
+                "",
+                Optional.empty()));
     var known =
         (MembershipRecovery.Outcome.Known)
             MembershipRecovery.recover(
@@ -157,7 +164,6 @@ final class RollbackTransitionsTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // the released guard must keep working
   void aRecoveredRollbackThatMayHaveEndedWaitsForAnOperator() {
     VolumeRecord pending = request(volume, 2, false);
     VolumeRecord running = attach(pending);
@@ -167,8 +173,8 @@ final class RollbackTransitionsTest {
             recover(running, running),
             recover(recover(running, running), running),
             recover(request(volume, 2, true), volume))) {
-      assertThatThrownBy(() -> RecoveredRollback.requireDecided(held))
-          .hasMessageContainingAll("volume rollback", "cancel-rollback");
+      assertThat(RecoveredRollback.obstacle(held).orElseThrow())
+          .contains("volume rollback", "cancel-rollback");
       assertThat(request(held, 2, true).membership().rollback()).isEqualTo(2);
       assertThat(RecoveredRollback.obstacle(request(held, 2, true))).isEmpty();
       assertThat(RecoveredRollback.obstacle(cancel(held, true))).isEmpty();

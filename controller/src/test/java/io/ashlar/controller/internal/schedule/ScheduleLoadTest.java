@@ -3,6 +3,7 @@ package io.ashlar.controller.internal.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.backup.TestScheduleSpecs;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,7 +17,7 @@ final class ScheduleLoadTest {
     "@daily,10000,false"
   })
   void frequentRunsOnManyVolumesGetAWarning(String cron, int volumes, boolean warned) {
-    ScheduleSpec spec = new ScheduleSpec(cron, "", "", "", "", List.of("*"), false, 60, false);
+    ScheduleSpec spec = TestScheduleSpecs.of(cron, "", "", "", "", List.of("*"), false, 60, false);
     assertThat(ScheduleLoad.warning(spec, volumes, 0).isPresent()).isEqualTo(warned);
   }
 }

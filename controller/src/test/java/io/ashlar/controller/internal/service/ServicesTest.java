@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.controller.internal.attachment.AttachRequest;
+import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.parameter.ParameterUpdate;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.request.VolumeUses;
@@ -17,6 +18,7 @@ import io.ashlar.controller.internal.status.Status;
 import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.internal.volume.VolumeService;
@@ -37,6 +39,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.SnapshotIds;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
@@ -200,7 +203,15 @@ final class ServicesTest {
               platform);
       services =
           Services.create(
-              new Services.Ports(cluster, this, new VolumeWatch(records), ClaimSource.NONE, null),
+              new Services.Ports(
+                  cluster,
+                  this,
+                  new VolumeWatch(records),
+                  ClaimSource.NONE,
+                  null,
+                  TrashPolicy.OFF,
+                  Histories.Backups.NONE,
+                  Optional.empty()),
               callWait);
       recordsRead.set(0);
       listings.set(0);
@@ -311,7 +322,7 @@ final class ServicesTest {
 
   private String volume(String name) {
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             name,
             1L << 30,
             0,

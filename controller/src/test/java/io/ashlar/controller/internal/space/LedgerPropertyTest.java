@@ -9,6 +9,7 @@ import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -82,7 +83,7 @@ final class LedgerPropertyTest {
       }
       if (!members.isEmpty()) {
         VolumeSpec spec =
-            new VolumeSpec(
+            TestVolumeSpecs.of(
                 name,
                 300 * MIB,
                 copies - 1,

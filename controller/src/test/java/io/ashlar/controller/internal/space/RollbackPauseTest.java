@@ -3,6 +3,7 @@ package io.ashlar.controller.internal.space;
 import static io.ashlar.controller.internal.space.SpaceBench.GIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.RollbackJob;
@@ -31,7 +32,7 @@ final class RollbackPauseTest {
     try (SpaceBench bench = new SpaceBench(folder, 1)) {
       VolumeSpec old = bench.create("v", 40, 1).spec();
       VolumeSpec spec =
-          new VolumeSpec(
+          TestVolumeSpecs.of(
               "v",
               old.sizeBytes(),
               0,

@@ -22,6 +22,7 @@ import io.ashlar.controller.reconcile.internal.CopyWatchdog;
 import io.ashlar.controller.state.Grave;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -180,7 +181,7 @@ public final class SpaceBench implements AutoCloseable {
       disks.get(member.node()).bytes.put(id, gib * GIB);
     }
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             name,
             80 * GIB,
             on.length - 1,
@@ -209,7 +210,7 @@ public final class SpaceBench implements AutoCloseable {
         it -> {
           VolumeSpec old = it.spec();
           VolumeSpec spec =
-              new VolumeSpec(
+              TestVolumeSpecs.of(
                   name,
                   old.sizeBytes(),
                   replicas,

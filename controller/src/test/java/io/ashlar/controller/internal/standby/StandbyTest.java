@@ -3,6 +3,7 @@ package io.ashlar.controller.internal.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.backup.TestManifestVolumes;
 import io.ashlar.controller.state.backup.Attempt;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.Cron;
@@ -21,7 +22,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class StandbyTest {
   private static final TargetRecord TARGET =
       TargetRecord.of(
-              new TargetSpec("file:///b", "", "", "", "", "", false, false, true, false, 60))
+              new TargetSpec(
+                  "file:///b",
+                  "",
+                  "",
+                  "",
+                  "",
+                  "",
+                  false,
+                  false,
+                  true,
+                  false,
+                  60,
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty()))
           .listed("");
 
   private static long millis(int hour) {
@@ -37,7 +54,7 @@ final class StandbyTest {
             schedule,
             "group",
             1,
-            new Manifest.Volume("vol", "", "", "", "", Map.of(), "", "", List.of()),
+            TestManifestVolumes.of("vol", "", "", "", "", Map.of(), "", "", List.of()),
             new Manifest.Point(hour, 1, millis(hour), 4096, 4096, "NEVER_FORMATTED", ""),
             Manifest.Content.NONE));
   }
@@ -78,7 +95,7 @@ final class StandbyTest {
   @Test
   void aDamagedBackupIsAnObstacleOnlyWhileNoNewerOneIsUsable() {
     BackupRecord held = backup(1, "");
-    BackupRecord damaged = backup(2, "").damagedBy("why", true);
+    BackupRecord damaged = backup(2, "").damagedBy("why");
     Standby stuck = standby(Optional.of(held), TARGET, List.of(held, damaged));
     assertThat(stuck.next()).isEmpty();
     assertThat(stuck.obstacle()).contains("the newer backup 'at-2' is damaged: why");

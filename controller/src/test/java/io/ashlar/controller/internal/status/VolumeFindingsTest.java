@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -34,8 +35,12 @@ final class VolumeFindingsTest {
             Optional.empty(),
             false,
             false,
+            false,
             false),
-        true);
+        true,
+        false,
+        NetworkFindings.Impact.NONE,
+        Set.of());
   }
 
   @Test
@@ -45,10 +50,16 @@ final class VolumeFindingsTest {
         new HealthReport(State.DEGRADED, 1, 2, List.of(), target, target, List.of());
     VolumeHealth health =
         new VolumeHealth(
-            report, DataLoss.NONE, DataLoss.NONE, Optional.empty(), false, false, false);
+            report, DataLoss.NONE, DataLoss.NONE, Optional.empty(), false, false, false, false);
     for (boolean stalled : new boolean[] {false, true}) {
       VolumeFindings.Volume volume =
-          new VolumeFindings.Volume(new Finding.Subject("vol-1", "a"), health, true, stalled);
+          new VolumeFindings.Volume(
+              new Finding.Subject("vol-1", "a"),
+              health,
+              true,
+              stalled,
+              NetworkFindings.Impact.NONE,
+              Set.of());
       assertThat(
               VolumeFindings.of(List.of(volume))
                   .getFirst()

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.backup.TestManifestVolumes;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -34,7 +36,7 @@ final class BackupRulesTest {
             "nightly",
             "group",
             1,
-            new Manifest.Volume("vol", "", "", "", "", Map.of(), "", "", List.of()),
+            TestManifestVolumes.of("vol", "", "", "", "", Map.of(), "", "", List.of()),
             new Manifest.Point(number, 1, number, 4096, 4096, "NEVER_FORMATTED", ""),
             Manifest.Content.NONE);
     return BackupRecord.discovered("target", manifest).in(phase, manifest);
@@ -42,7 +44,7 @@ final class BackupRulesTest {
 
   private static VolumeRecord standby() {
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
                 "v",
                 4096,
                 0,
@@ -93,7 +95,7 @@ final class BackupRulesTest {
     List<BackupRecord> all =
         List.of(
             backup(1, BackupRecord.Phase.READY),
-            backup(2, BackupRecord.Phase.READY).damagedBy("why", lasting).with(verification));
+            backup(2, BackupRecord.Phase.READY).damagedBy("why").with(verification));
     assertThat(Retention.expired(all, 1, BackupRecord::good)).isEmpty();
   }
 
@@ -112,13 +114,11 @@ final class BackupRulesTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // the released guard must keep working
   void aHalfAppliedStandbyWithoutItsSnapshotHoldsNoBackup() {
     VolumeRecord applying =
         RestoreChanges.with(
             standby(), RestoreChanges.of(standby()).with(new Restore.Applying("next", false, 0)));
-    assertThatThrownBy(() -> RestoreChanges.requireConsistent(applying))
-        .hasMessageContaining("is applying");
+    assertThat(RestoreChanges.of(applying).consistent()).isFalse();
     assertThat(RestoreChanges.of(RestoreChanges.reverted(applying)).applied()).isEmpty();
   }
 }

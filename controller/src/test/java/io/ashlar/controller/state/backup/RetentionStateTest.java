@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class RetentionStateTest {
   private static ScheduleSpec keeping(int keep) {
-    return new ScheduleSpec("@daily", "", "", "", "", List.of("*"), false, keep, false);
+    return TestScheduleSpecs.of("@daily", "", "", "", "", List.of("*"), false, keep, false);
   }
 
   /** A schedule that ran with the first count, after an edit to each of the others. */

@@ -6,13 +6,30 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.ashlar.backup.DirectoryStore;
 import io.ashlar.backup.Repository;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class TargetAdviceTest {
   private static TargetRecord used(boolean readOnly) {
     return TargetRecord.of(
-            new TargetSpec("file:///b", "", "", "", "", "", false, false, readOnly, false, 3600))
+            new TargetSpec(
+                "file:///b",
+                "",
+                "",
+                "",
+                "",
+                "",
+                false,
+                false,
+                readOnly,
+                false,
+                3600,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()))
         .listed("");
   }
 

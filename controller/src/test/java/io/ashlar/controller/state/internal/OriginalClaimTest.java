@@ -3,6 +3,7 @@ package io.ashlar.controller.state.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.internal.labels.ClaimMetadata;
@@ -20,7 +21,7 @@ final class OriginalClaimTest {
   private static Optional<Long> requestedBytes(long claimed) {
     ClaimMetadata metadata = new ClaimMetadata(Map.of(), Map.of(), "ashlar", "", "{}", claimed);
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "ours",
             954L << 20,
             0,

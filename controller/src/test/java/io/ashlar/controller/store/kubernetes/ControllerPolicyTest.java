@@ -11,6 +11,7 @@ import io.ashlar.controller.kubernetes.ClusterKeySecret;
 import io.ashlar.controller.kubernetes.KubernetesOrchestrator;
 import io.ashlar.controller.kubernetes.internal.ControllerSpread;
 import io.ashlar.controller.orchestrator.Orchestrator;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.VolumeUse;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -69,7 +71,9 @@ final class ControllerPolicyTest {
         .isEmpty();
     assertThat(send(chart.admin, "PATCH", "pods/db/status", "{status: {phase: Running}}"))
         .isEmpty();
-    adapters = new KubernetesOrchestrator(chart.controller, "ashlar", Optional.empty());
+    adapters =
+        new KubernetesOrchestrator(
+            chart.controller, "ashlar", Optional.empty(), Set.of(), List.of());
   }
 
   private static void createSnapshotsAndSession(String owner) throws Exception {
@@ -285,7 +289,7 @@ final class ControllerPolicyTest {
   @Test
   void anIscsiExportIsAnObstacleEvenWhileItIsScaledToZero() throws Exception {
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "ours",
             1 << 30,
             0,

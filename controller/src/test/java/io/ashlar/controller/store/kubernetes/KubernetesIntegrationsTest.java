@@ -132,7 +132,8 @@ final class KubernetesIntegrationsTest {
             NAMESPACE,
             CertificateAuthority.create(Instant.now()),
             options,
-            _ -> List.of("included"))) {
+            _ -> List.of("included"),
+            Optional.empty())) {
       register(placement.server().port());
       placement.server().renewCertificate();
       placement.publishAuthority();
@@ -247,7 +248,8 @@ final class KubernetesIntegrationsTest {
         """);
     NodeId first = new NodeId("first");
     NodeId second = new NodeId("second." + "long.".repeat(20) + "name");
-    try (var orchestrator = new KubernetesOrchestrator(client, NAMESPACE, Optional.of("guard"))) {
+    try (var orchestrator =
+        new KubernetesOrchestrator(client, NAMESPACE, Optional.of("guard"), Set.of(), List.of())) {
       DrainGuards guards = orchestrator.ports().guards().orElseThrow();
       guards.ensure(first, true);
       guards.ensure(second, true);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.controller.state.RecordCodec;
+import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -78,7 +79,7 @@ public final class KubernetesStoreTest extends SharedStoreContract {
   void aVolumeTellsPeopleWhatItIs() {
     KubernetesStore told = new KubernetesStore(server.client());
     VolumeSpec spec =
-        new VolumeSpec(
+        TestVolumeSpecs.of(
             "pvc-1",
             3L << 30,
             1,

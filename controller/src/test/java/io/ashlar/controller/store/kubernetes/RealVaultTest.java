@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.controller.store.EtcdServers;
 import io.ashlar.keys.KeySources;
+import io.ashlar.keys.TestKeySourceses;
 import io.ashlar.keys.WrappedKey;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.fabric8.kubernetes.api.model.authentication.TokenRequestBuilder;
@@ -37,7 +38,7 @@ final class RealVaultTest {
         .isNotBlank();
     String listen = "127.0.0.1:" + EtcdServers.freePorts(1).getFirst();
     address = "http://" + listen;
-    sources = new KeySources(Optional.empty(), Optional.of(folder));
+    sources = TestKeySourceses.of(Optional.empty(), Optional.of(folder));
     Path log = folder.resolve("vault.log");
     server =
         command(

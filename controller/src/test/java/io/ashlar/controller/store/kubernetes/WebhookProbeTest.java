@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +33,8 @@ final class WebhookProbeTest {
                 "ashlar",
                 CertificateAuthority.create(Instant.now()),
                 options,
-                _ -> List.of())) {
+                _ -> List.of(),
+                Optional.empty())) {
       placement.publishAuthority();
       placement.probe();
       assertThat(placement.isNeverCalled()).as("after one miss").isFalse();

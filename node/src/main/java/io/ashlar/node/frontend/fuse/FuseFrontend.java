@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,16 +52,6 @@ public final class FuseFrontend implements FrontEnd {
       BlockDevice device,
       Executor loop,
       int sectorBytes) {
-    /** With 4 KiB sectors. */
-    public Exposure(
-        VolumeId volume,
-        long generation,
-        long sizeBytes,
-        boolean readOnly,
-        BlockDevice device,
-        Executor loop) {
-      this(volume, generation, sizeBytes, readOnly, device, loop, LoopDevices.BLOCK_BYTES);
-    }
 
     public Exposure {
       require(
@@ -82,7 +71,6 @@ public final class FuseFrontend implements FrontEnd {
   private final DeviceTeardown teardown;
   private final FuseMemory memory;
   private final Map<VolumeId, FuseVolume> volumes = new ConcurrentHashMap<>();
-  private IntSupplier featureLevel = () -> 1;
 
   public FuseFrontend(FuseOptions options, DescriptorKeeper keeper) {
     this(options, keeper, new RequestBudget());
@@ -99,12 +87,6 @@ public final class FuseFrontend implements FrontEnd {
     this.handover = handover;
     this.keeper = keeper;
     this.teardown = new DeviceTeardown(options);
-  }
-
-  /** Call before the first attachment. */
-  public FuseFrontend atLevel(IntSupplier level) {
-    featureLevel = level;
-    return this;
   }
 
   /** What an earlier process left with the holder: these volumes wait for us. */
@@ -268,13 +250,7 @@ public final class FuseFrontend implements FrontEnd {
       Exposure exposure, HeldKey key, FuseFile file, List<FuseChannel> channels) {
     FuseServer server =
         new FuseServer(
-            key.volume().value(),
-            file,
-            channels,
-            exposure.device(),
-            exposure.loop(),
-            memory,
-            featureLevel);
+            key.volume().value(), file, channels, exposure.device(), exposure.loop(), memory);
     return new FuseVolume(key, options.deviceNode(key.volume()), file, channels, server);
   }
 

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +36,6 @@ final class FuseServer {
   private final FuseMemory.Share share;
   private final FuseReplyQueue replies;
   private final FuseRequests requests;
-  private final IntSupplier featureLevel;
   private Readiness.Watched watch;
   private long session;
   private boolean blocking = true;
@@ -55,9 +53,7 @@ final class FuseServer {
       List<FuseChannel> channels,
       BlockDevice device,
       Executor loop,
-      FuseMemory memory,
-      IntSupplier featureLevel) {
-    this.featureLevel = featureLevel;
+      FuseMemory memory) {
     this.name = name;
     this.channels = List.copyOf(channels);
     this.channel = channels.getFirst();
@@ -164,14 +160,11 @@ final class FuseServer {
       return;
     }
     try {
-      setBlocking(false);
-      try {
-        readBatch();
-      } finally {
-        // The mode outlives this process in the device holder, and after a rollback to 0.1.0 its
-        // reader threads would spin on a non-blocking descriptor.
-        setBlocking(featureLevel.getAsInt() <= 1);
+      if (blocking) {
+        channel.setBlocking(false);
+        blocking = false;
       }
+      readBatch();
     } catch (RejectedExecutionException stopping) {
       // An error would reach the pod; without a reply, the next process gets the request.
       log.debug("event=fuse_stopped volume={}", name);
@@ -179,13 +172,6 @@ final class FuseServer {
       log.error("event=fuse_read_failed volume={}", name, failed);
     } catch (RuntimeException | Error broken) {
       Bugs.halt("fuse", broken); // the kernel would wait forever for the reply
-    }
-  }
-
-  private void setBlocking(boolean wanted) throws IOException {
-    if (blocking != wanted) {
-      channel.setBlocking(wanted);
-      blocking = wanted;
     }
   }
 

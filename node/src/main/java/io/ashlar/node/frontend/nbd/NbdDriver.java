@@ -1,7 +1,6 @@
 package io.ashlar.node.frontend.nbd;
 
 import io.ashlar.block.BlockDevice;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.KernelSupport;
 import io.ashlar.node.frontend.KernelVersion;
@@ -55,10 +54,6 @@ public final class NbdDriver implements BlockDriver {
   private final NbdIdentities identities;
   private boolean stopped;
 
-  public NbdDriver(PerLoop<PooledLoop> loops) {
-    this(loops, Path.of("/run/ashlar/nbd"), new RequestBudget());
-  }
-
   private NbdDriver(PerLoop<PooledLoop> loops, Path recordDir, RequestBudget budget) {
     this.identities = new NbdIdentities(SYS_BLOCK, BOOT_ID, recordDir);
     this.sockets = loops.map(it -> new KernelSockets(it.loop(), it.pool(), budget));
@@ -72,11 +67,7 @@ public final class NbdDriver implements BlockDriver {
 
   /** Loads the module if necessary. */
   public static KernelSupport probe() {
-    return probe(Feature.NBD_DEVICE_RECORDS.level());
-  }
 
-  /** As {@link #probe()}, in a cluster at this feature level. */
-  public static KernelSupport probe(int featureLevel) {
     if (!Epoll.isAvailable()) {
       return KernelSupport.unusable(
           "cannot load the epoll library: " + Epoll.unavailabilityCause());
@@ -85,7 +76,7 @@ public final class NbdDriver implements BlockDriver {
       loadModule();
       return new NbdSupport(
               KernelVersion.running(), NbdNetlink.storesBackend(), GenericNetlink.canDetach())
-          .at(featureLevel);
+          .support();
     } catch (SyscallException failed) {
       return KernelSupport.unusable(
           "needs the host's network namespace (" + failed.getMessage() + ")");

@@ -1,6 +1,5 @@
 package io.ashlar.node.frontend.nbd;
 
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.frontend.KernelSupport;
 import io.ashlar.node.frontend.KernelVersion;
 
@@ -12,7 +11,7 @@ import io.ashlar.node.frontend.KernelVersion;
  * @param closesRanges the kernel has close_range(2), which a resize needs
  */
 record NbdSupport(KernelVersion version, boolean storesBackend, boolean closesRanges) {
-  KernelSupport at(int featureLevel) {
+  KernelSupport support() {
     // No probe shows whether the driver resends a dead socket's requests.
     if (!storesBackend && !version.isAtLeast(5, 10)) {
       return KernelSupport.unusable("needs the NBD driver of Linux 5.10 or newer");
@@ -23,12 +22,6 @@ record NbdSupport(KernelVersion version, boolean storesBackend, boolean closesRa
     }
     if (!closesRanges) {
       return KernelSupport.unusable("needs the system call close_range, from Linux 5.9");
-    }
-    // After a rollback, the older release would not find the devices, and their I/O would hang.
-    if (!storesBackend && !Feature.NBD_DEVICE_RECORDS.enabledAt(featureLevel)) {
-      return KernelSupport.unusable(
-          "on this kernel it needs cluster feature level %s: finish the upgrade"
-              .formatted(Feature.NBD_DEVICE_RECORDS.level()));
     }
     return KernelSupport.FULL;
   }

@@ -40,10 +40,6 @@ public final class ReplicaExport implements BlockDevice {
   private final Opener opener;
   private long sessions;
 
-  public ReplicaExport(ReplicaStore store, PayloadPool pool, Timers timers) {
-    this(store, 0, pool, timers);
-  }
-
   /**
    * @param snapshot its number, or 0 for the volume. Requests fail if the replica lacks it
    */

@@ -45,13 +45,6 @@ public final class UblkDriver implements BlockDriver {
 
   private final RequestBudget budget;
 
-  /**
-   * @param refused called if the kernel turns out not to start our devices
-   */
-  public UblkDriver(PerLoop<PooledLoop> loops, Consumer<KernelSupport> refused) {
-    this(loops, refused, new RequestBudget());
-  }
-
   public UblkDriver(
       PerLoop<PooledLoop> loops, Consumer<KernelSupport> refused, RequestBudget budget) {
     this.loops = loops;

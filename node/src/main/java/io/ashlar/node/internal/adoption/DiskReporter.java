@@ -5,7 +5,6 @@ import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NodeDiskReport;
 import io.ashlar.control.v1.PoolDisk;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.pool.NodeDisks;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,8 +26,6 @@ import org.slf4j.LoggerFactory;
 public final class DiskReporter implements HeartbeatListener {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReporter.class);
   private static final int IDS_MAX = 256;
-
-  private final IntSupplier featureLevel;
   private final Consumer<String> superseded;
   private final Map<String, List<PoolDisk>> pools = new TreeMap<>();
   private final Map<String, Set<Long>> removed = new TreeMap<>();
@@ -41,8 +37,7 @@ public final class DiskReporter implements HeartbeatListener {
   /**
    * @param superseded receives the node that has adopted this node's disks
    */
-  public DiskReporter(IntSupplier featureLevel, Consumer<String> superseded) {
-    this.featureLevel = featureLevel;
+  public DiskReporter(Consumer<String> superseded) {
     this.superseded = superseded;
   }
 
@@ -124,11 +119,8 @@ public final class DiskReporter implements HeartbeatListener {
 
   @Override
   public synchronized Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
-    if (complete && Feature.DISK_ADOPTION.enabledAt(featureLevel.getAsInt())) {
+    if (complete) {
       NodeDiskReport.Builder sent = report.build().toBuilder();
-      if (!Feature.NODE_IDENTITY.enabledAt(featureLevel.getAsInt())) {
-        sent.clearRemoved().getDisksBuilderList().forEach(PoolDisk.Builder::clearOpenedLsn);
-      }
       request.setDisks(sent);
     }
     return reply -> {

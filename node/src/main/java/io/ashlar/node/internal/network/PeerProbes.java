@@ -27,7 +27,7 @@ final class PeerProbes {
 
   @FunctionalInterface
   interface Prober {
-    CompletableFuture<ProbeResult> probe(String address, boolean measures);
+    CompletableFuture<ProbeResult> probe(String address);
   }
 
   private final NodeId self;
@@ -47,16 +47,12 @@ final class PeerProbes {
     this.last = self.value();
   }
 
-  /**
-   * Blocks until all probes have ended.
-   *
-   * @param measures whether the feature level allows more than a test of reachability
-   */
-  NetworkReport.Builder round(List<NodeAddress> nodes, boolean measures) {
+  /** Blocks until all probes have ended. */
+  NetworkReport.Builder round(List<NodeAddress> nodes) {
     histories.keySet().retainAll(new HashSet<>(nodes)); // a peer with a new address starts afresh
     Map<NodeAddress, CompletableFuture<ProbeResult>> probes = new HashMap<>();
     Stream.concat(next(nodes).stream(), watched())
-        .forEach(peer -> probes.put(peer, prober.probe(peer.getReplicationAddress(), measures)));
+        .forEach(peer -> probes.put(peer, prober.probe(peer.getReplicationAddress())));
     probes.forEach(
         (peer, probe) ->
             histories
@@ -74,9 +70,7 @@ final class PeerProbes {
       if (!link.reachable()) {
         report.addUnreachablePeers(peer.getNodeId());
       }
-      if (measures) {
-        report.addLinks(LinkMapping.message(peer.getNodeId(), link));
-      }
+      report.addLinks(LinkMapping.message(peer.getNodeId(), link));
     }
     return report;
   }

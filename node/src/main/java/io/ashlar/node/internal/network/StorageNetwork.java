@@ -10,7 +10,6 @@ import io.ashlar.guard.ThreadFailures;
 import io.ashlar.internal.network.LocalAddress;
 import io.ashlar.internal.network.NetworkSelector;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.gateway.GatewayFiles;
 import java.io.IOException;
@@ -55,8 +54,6 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
   private volatile List<NodeAddress> peers = List.of();
   private volatile Optional<NetworkReport> report = Optional.empty();
   private volatile HostPort listening;
-  private volatile boolean measures;
-  private volatile boolean reportsCauses;
   private Supplier<List<String>> connectedVolumes = List::of;
   private Runnable stopListening = () -> {};
   private long rounds;
@@ -108,9 +105,8 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
       if (socketError.isEmpty() && rounds++ % ROUNDS_PER_REFRESH == 0) {
         follow(server, advertise);
       }
-      NetworkReport.Builder next =
-          probes.round(peers, measures).setMissingNetwork(address.missingNetwork());
-      if (reportsCauses && probes.suspectsPeer()) {
+      NetworkReport.Builder next = probes.round(peers).setMissingNetwork(address.missingNetwork());
+      if (probes.suspectsPeer()) {
         next.addAllConnectedVolumes(connectedVolumes.get());
         socketError.ifPresent(next::setSocketError);
       }
@@ -164,12 +160,7 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
   @Override
   public Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
     report.ifPresent(request::setNetwork);
-    return reply -> {
-      if (Feature.LINK_REPORTS.enabledAt(reply.getFeatureLevel())) {
-        measures = true;
-      }
-      reportsCauses |= Feature.CAUSE_REPORTS.enabledAt(reply.getFeatureLevel());
-    };
+    return _ -> {};
   }
 
   @Override

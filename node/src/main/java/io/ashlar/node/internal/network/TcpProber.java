@@ -31,9 +31,9 @@ final class TcpProber implements PeerProbes.Prober, AutoCloseable {
           .option(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT);
 
   @Override
-  public CompletableFuture<ProbeResult> probe(String address, boolean measures) {
+  public CompletableFuture<ProbeResult> probe(String address) {
     try {
-      return LinkProbe.start(bootstrap, HostPort.parse(address).address(), measures)
+      return LinkProbe.start(bootstrap, HostPort.parse(address).address())
           // A loop that is closed meanwhile would never complete it.
           .orTimeout(1, TimeUnit.MINUTES);
     } catch (IllegalArgumentException invalidAddress) {

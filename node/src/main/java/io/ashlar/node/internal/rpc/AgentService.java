@@ -33,11 +33,8 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.internal.LocalReplicas;
-import io.ashlar.runtime.ReplicaHost;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
@@ -47,26 +44,6 @@ public final class AgentService extends NodeAgentGrpc.NodeAgentImplBase {
   private final ReplicaRequests replicas;
   private final CoordinatorRequests coordinators;
   private final BlockRequests blocks;
-
-  /**
-   * @param loop the store loop
-   * @param resized called on the volume's loop, to grow its device
-   */
-  public AgentService(
-      Executor loop,
-      ReplicaHost host,
-      PerLoop<Coordinators> loops,
-      BiConsumer<VolumeId, Long> resized,
-      LongSupplier nanos) {
-    this(
-        new LocalReplicas(loop, host),
-        loops,
-        (volume, sizeBytes) -> {
-          resized.accept(volume, sizeBytes);
-          return CompletableFuture.completedFuture(null);
-        },
-        nanos);
-  }
 
   /**
    * For a node with a pool for each disk class.

@@ -9,7 +9,6 @@ import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.runtime.ReplicaHost;
@@ -163,8 +162,7 @@ final class ReplicaInventory {
             machine.whole(),
             lacksDisk(store),
             store.meta().source().isPresent(),
-            Feature.CAUSE_REPORTS.enabledAt(host.featureLevel())
-                && host.isQuarantined(store.meta().volume()),
+            host.isQuarantined(store.meta().volume()),
             store.corruptBlocks()),
         store.mappedBlocks() * Blocks.BLOCK_BYTES,
         store.storedBytes(),

@@ -38,11 +38,6 @@ public final class LocalReplicas {
     pools.add(first);
   }
 
-  /** For a node that has one pool. */
-  public LocalReplicas(Executor loop, ReplicaHost replicas) {
-    this(new Pool(DiskClass.DEFAULT, loop, replicas, () -> false));
-  }
-
   /** Replaces a pool of the same class. One thread at a time. */
   public void add(Pool pool) {
     if (of(pool.diskClass).isPresent()) {

@@ -22,11 +22,6 @@ public interface DiskClasses {
     return DiskClass.DEFAULT;
   }
 
-  /** The blank disks whose class waits for the feature level, with that class. */
-  default Map<Path, String> postponed() {
-    return Map.of();
-  }
-
   /** For a node that can have no other class. */
   static DiskClasses only(DiskChanges pool) {
     return new DiskClasses() {

@@ -1,7 +1,6 @@
 package io.ashlar.node.pool.internal;
 
 import io.ashlar.model.internal.DiskClass;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.node.pool.DiskChanges;
 import io.ashlar.node.pool.DiskChanges.State;
 import io.ashlar.node.pool.DiskChanges.View;
@@ -38,7 +37,6 @@ public final class DiskRouter {
           .list()
           .forEach(it -> all.add(new Listed(it.id().isEmpty() ? "" : pool.getKey(), it)));
     }
-    classes.postponed().forEach((path, name) -> all.add(postponed(path, name)));
     // One pool may have left out what another has taken since.
     Set<Path> taken =
         all.stream()
@@ -48,13 +46,6 @@ public final class DiskRouter {
             .collect(Collectors.toSet());
     all.removeIf(it -> it.disk.id().isEmpty() && taken.contains(it.disk.path()));
     return all;
-  }
-
-  private static Listed postponed(Path path, String diskClass) {
-    String reason =
-        "class %s needs feature level %d; \"ashlar cluster get\" shows what the level waits for"
-            .formatted(diskClass, Feature.DISK_CLASSES.level());
-    return new Listed("", new View("", path, State.LEFT_OUT, 0, 0, 0, reason));
   }
 
   /**

@@ -6,7 +6,6 @@ import io.ashlar.control.v1.PeerNames;
 import io.ashlar.control.v1.VolumePeers;
 import io.ashlar.guard.RareLog;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.net.internal.ReplicaGate;
 import io.ashlar.node.disk.SmallFile;
 import java.io.IOException;
@@ -23,7 +22,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -44,7 +42,6 @@ public final class PeerGate implements ReplicaGate, AutoCloseable {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
   private final Path file;
-  private final IntSupplier featureLevel;
   private final Supplier<Set<VolumeId>> replicas;
   private final Function<ListPeersRequest, Optional<VolumePeers>> controller;
   private final ScheduledExecutorService worker =
@@ -68,11 +65,9 @@ public final class PeerGate implements ReplicaGate, AutoCloseable {
    */
   public PeerGate(
       Path file,
-      IntSupplier featureLevel,
       Supplier<Set<VolumeId>> replicas,
       Function<ListPeersRequest, Optional<VolumePeers>> controller) {
     this.file = file;
-    this.featureLevel = featureLevel;
     this.replicas = replicas;
     this.controller = controller;
     this.stored = read(file);
@@ -100,7 +95,7 @@ public final class PeerGate implements ReplicaGate, AutoCloseable {
 
   @Override
   public synchronized boolean enter(Visit visit) {
-    if (!Feature.VOLUME_ACCESS.enabledAt(featureLevel.getAsInt()) || isListed(visit)) {
+    if (isListed(visit)) {
       admitted.add(visit);
       return true;
     }
@@ -154,9 +149,6 @@ public final class PeerGate implements ReplicaGate, AutoCloseable {
 
   /** Learns of new peers before they connect, and disconnects those that have lost the volume. */
   void refresh() {
-    if (!Feature.VOLUME_ACCESS.enabledAt(featureLevel.getAsInt())) {
-      return;
-    }
     Set<String> volumes = replicas.get().stream().map(VolumeId::value).collect(Collectors.toSet());
     VolumePeers.Builder known = VolumePeers.newBuilder();
     synchronized (this) {

@@ -94,7 +94,7 @@ public final class FuseAttacher implements VolumeAttacher, IoStatusSource, AutoC
   public AttachedVolume attach(VolumeId volume, Map<String, String> secrets) throws IOException {
     try {
       frontend.attach(
-          new FuseFrontend.Exposure(
+          TestFuseFrontendExposures.of(
               volume, 1, SIZE_BYTES, false, attachment.device(), device.loop));
     } catch (DeviceBusyException busy) {
       throw new DeviceInUseException(busy);

@@ -3,7 +3,6 @@ package io.ashlar.node.frontend.fuse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.frontend.fuse.FuseFrontend.Exposure;
 import io.ashlar.node.frontend.fuse.holder.Holder;
 import io.ashlar.node.frontend.fuse.holder.HolderClient;
 import io.ashlar.node.frontend.internal.queue.RequestBudget;
@@ -66,7 +65,8 @@ final class FuseHandoverKernelTest {
 
   private static FuseVolume attach(FuseFrontend process, VolumeId volume, MemoryDevice device)
       throws IOException {
-    return process.attach(new Exposure(volume, 1, SIZE_BYTES, false, device, device.loop));
+    return process.attach(
+        TestFuseFrontendExposures.of(volume, 1, SIZE_BYTES, false, device, device.loop));
   }
 
   private static CompletableFuture<ChildProcess.Result> inBackground(String command) {

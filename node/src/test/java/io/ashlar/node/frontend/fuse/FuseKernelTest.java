@@ -75,7 +75,8 @@ final class FuseKernelTest {
 
   private FuseVolume attach(MemoryDevice device, long generation, long sizeBytes)
       throws IOException {
-    return frontend.attach(new Exposure(VOLUME, generation, sizeBytes, false, device, device.loop));
+    return frontend.attach(
+        TestFuseFrontendExposures.of(VOLUME, generation, sizeBytes, false, device, device.loop));
   }
 
   private static ChildProcess.Result require(String... command) throws IOException {
@@ -119,7 +120,8 @@ final class FuseKernelTest {
   @Test
   void nothingCanWriteToAReadOnlyDeviceThoughItGrows() throws IOException {
     try (MemoryDevice device = memory(64 * MIB)) {
-      Exposure exposure = new Exposure(VOLUME, 1, 32 * MIB, true, device, device.loop);
+      Exposure exposure =
+          TestFuseFrontendExposures.of(VOLUME, 1, 32 * MIB, true, device, device.loop);
       FuseVolume volume = frontend.attach(exposure);
       String path = volume.devicePath().toString();
       assertThatThrownBy(() -> require("dd", "if=/dev/urandom", "of=" + path, "bs=4k", "count=1"))
@@ -183,7 +185,8 @@ final class FuseKernelTest {
         frontend.abandon(VOLUME);
         frontend.detach(VOLUME); // as when an attachment is over
         FuseVolume next =
-            frontend.attach(new Exposure(other, 1, 64 * MIB, false, device, device.loop));
+            frontend.attach(
+                TestFuseFrontendExposures.of(other, 1, 64 * MIB, false, device, device.loop));
         assertThat(next.loop().index()).isNotEqualTo(old.loop().index());
         assertThatThrownBy(() -> require("dd", "if=" + target, "of=/dev/null", "bs=4k", "count=1"))
             .isInstanceOf(IOException.class);
@@ -208,7 +211,10 @@ final class FuseKernelTest {
         FuseFrontend after = new FuseFrontend(options(), client);
         for (FuseFrontend each : List.of(frontend, after)) {
           assertThatThrownBy(
-                  () -> each.attach(new Exposure(VOLUME, 1, 64 * MIB, false, device, device.loop)))
+                  () ->
+                      each.attach(
+                          TestFuseFrontendExposures.of(
+                              VOLUME, 1, 64 * MIB, false, device, device.loop)))
               .hasMessageContaining("still being closed");
         }
         var _ = user.write(ByteBuffer.wrap("late".getBytes(StandardCharsets.UTF_8)));
@@ -259,7 +265,7 @@ final class FuseKernelTest {
         client.hold(client.list().getFirst(), List.of(mounted.descriptor(), clone.descriptor()));
 
         FuseFrontend after = new FuseFrontend(options(), client);
-        after.attach(new Exposure(VOLUME, 1, 64 * MIB, false, next, next.loop));
+        after.attach(TestFuseFrontendExposures.of(VOLUME, 1, 64 * MIB, false, next, next.loop));
         for (CompletableFuture<ChildProcess.Result> user : users) {
           assertThat(user.get(20, TimeUnit.SECONDS).isOk()).isTrue();
         }
@@ -274,7 +280,8 @@ final class FuseKernelTest {
   void aDeepQueueIsDrainedUnderBackpressure(boolean loopHasEpoll) throws IOException {
     try (MemoryDevice slow = new MemoryDevice(folder.resolve("disk.img"), 64 * MIB, 100_000)) {
       Executor loop = loopHasEpoll ? slow.loop : task -> slow.loop.execute(task);
-      FuseVolume volume = frontend.attach(new Exposure(VOLUME, 1, 64 * MIB, false, slow, loop));
+      FuseVolume volume =
+          frontend.attach(TestFuseFrontendExposures.of(VOLUME, 1, 64 * MIB, false, slow, loop));
       require(
           "fio",
           "--name=v",
@@ -301,7 +308,7 @@ final class FuseKernelTest {
       assertThat(users).noneMatch(CompletableFuture::isDone);
 
       FuseFrontend after = new FuseFrontend(options(), client);
-      after.attach(new Exposure(VOLUME, 1, 64 * MIB, false, next, next.loop));
+      after.attach(TestFuseFrontendExposures.of(VOLUME, 1, 64 * MIB, false, next, next.loop));
       for (CompletableFuture<ChildProcess.Result> user : users) {
         assertThat(user.get(20, TimeUnit.SECONDS).isOk()).isTrue();
       }
@@ -346,7 +353,9 @@ final class FuseKernelTest {
     try (MemoryDevice device = memory(64 * MIB)) {
       FuseVolume old = attach(device, 1, 64 * MIB);
       FuseFrontend after = new FuseFrontend(options(), new OtherDescriptors(client));
-      FuseVolume made = after.attach(new Exposure(VOLUME, 1, 64 * MIB, false, device, device.loop));
+      FuseVolume made =
+          after.attach(
+              TestFuseFrontendExposures.of(VOLUME, 1, 64 * MIB, false, device, device.loop));
       assertThat(made).isNotSameAs(old);
       readOneBlock(made);
       after.detach(VOLUME);
@@ -362,7 +371,7 @@ final class FuseKernelTest {
       require("mount", "--bind", old.devicePath().toString(), target.toString());
       FuseFrontend after = new FuseFrontend(options(), new OtherDescriptors(client));
       try {
-        after.attach(new Exposure(VOLUME, 1, 64 * MIB, false, device, device.loop));
+        after.attach(TestFuseFrontendExposures.of(VOLUME, 1, 64 * MIB, false, device, device.loop));
       } finally {
         require("umount", target.toString());
       }
@@ -393,7 +402,7 @@ final class FuseKernelTest {
       var _ = stopServing(ending, path);
       FuseFrontend after = new FuseFrontend(options(), client);
       for (int tries = 0; tries < 2; tries++) {
-        after.attach(new Exposure(VOLUME, 1, 64 * MIB, false, next, next.loop));
+        after.attach(TestFuseFrontendExposures.of(VOLUME, 1, 64 * MIB, false, next, next.loop));
       }
       assertThat(next.sessions).hasValue(1);
       next.bad(Long.MAX_VALUE, Long.MAX_VALUE, false);

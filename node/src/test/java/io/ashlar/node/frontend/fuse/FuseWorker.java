@@ -23,7 +23,7 @@ final class FuseWorker {
     MemoryDevice device = new MemoryDevice(folder.resolve("disk.img"), sizeBytes, DELAY_MICROS);
     new FuseFrontend(options, holder)
         .attach(
-            new FuseFrontend.Exposure(
+            TestFuseFrontendExposures.of(
                 new VolumeId("vol-1"), 1, sizeBytes, false, device, device.loop));
     Thread.sleep(Duration.ofMinutes(5));
   }

@@ -10,21 +10,20 @@ final class NbdSupportTest {
   @Test
   void aBackportedDriverCountsWhateverTheVersion() {
     KernelVersion old = new KernelVersion(4, 18);
-    assertThat(new NbdSupport(old, true, true).at(2)).isEqualTo(KernelSupport.FULL);
-    assertThat(new NbdSupport(old, true, false).at(5).problem()).contains("close_range");
-    assertThat(new NbdSupport(old, false, true).at(5).problem()).contains("Linux 5.10");
+    assertThat(new NbdSupport(old, true, true).support()).isEqualTo(KernelSupport.FULL);
+    assertThat(new NbdSupport(old, true, false).support().problem()).contains("close_range");
+    assertThat(new NbdSupport(old, false, true).support().problem()).contains("Linux 5.10");
   }
 
   @Test
   void theDriverThatDeadlocksIsAvoided() {
-    assertThat(new NbdSupport(new KernelVersion(5, 13), false, true).at(5).level())
+    assertThat(new NbdSupport(new KernelVersion(5, 13), false, true).support().level())
         .isEqualTo(KernelSupport.Level.UNUSABLE);
   }
 
   @Test
-  void recordedDevicesWaitUntilARollbackIsImpossible() {
+  void aDriverThatStoresNoBackendIsUsable() {
     NbdSupport support = new NbdSupport(new KernelVersion(5, 10), false, true);
-    assertThat(support.at(4).level()).isEqualTo(KernelSupport.Level.UNUSABLE);
-    assertThat(support.at(5)).isEqualTo(KernelSupport.FULL);
+    assertThat(support.support()).isEqualTo(KernelSupport.FULL);
   }
 }

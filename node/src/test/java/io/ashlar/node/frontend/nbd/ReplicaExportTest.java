@@ -67,7 +67,7 @@ final class ReplicaExportTest {
     Result made = onLoop(done -> store.create(meta, done::complete));
     assertThat(made).isEqualTo(Result.OK);
     replica = store.replica(VOLUME).orElseThrow();
-    export = new ReplicaExport(replica, pool, loop);
+    export = new ReplicaExport(replica, 0, pool, loop);
     Result written = onLoop(done -> replica.applyIfNewer(twoBlocksAt(3), false, done::complete));
     assertThat(written).isEqualTo(Result.OK);
   }

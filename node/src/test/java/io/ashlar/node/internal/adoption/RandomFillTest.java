@@ -3,6 +3,7 @@ package io.ashlar.node.internal.adoption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.AlignedPool;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.pool.DiskOpening;
@@ -53,7 +54,8 @@ final class RandomFillTest {
                 random::nextLong,
                 new AlignedPool(MIB),
                 loop,
-                Optional.empty())
+                Optional.empty(),
+                () -> FeatureLevel.SUPPORTED)
             .open();
     handover = new Handover(folder, settings, List::of, "c", NODE, loop);
     classes = DiskClasses.only(pool.changes());

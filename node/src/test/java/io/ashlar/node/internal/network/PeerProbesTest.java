@@ -25,14 +25,13 @@ final class PeerProbesTest {
   private final PeerProbes probes =
       new PeerProbes(
           new NodeId("n05"),
-          (address, _) -> {
+          address -> {
             dialled.getLast().add(address);
             return CompletableFuture.completedFuture(
                 ProbeResult.of(
                     down.contains(address) ? ProbeResult.Kind.REFUSED : ProbeResult.Kind.PASSED));
           },
           () -> 0);
-  private boolean measures;
 
   private static NodeAddress node(String name, String address) {
     return NodeAddress.newBuilder().setNodeId(name).setReplicationAddress(address).build();
@@ -42,7 +41,7 @@ final class PeerProbesTest {
     NetworkReport last = null;
     for (int round = 0; round < count; round++) {
       dialled.add(new HashSet<>());
-      last = probes.round(nodes, measures).build();
+      last = probes.round(nodes).build();
     }
     return last;
   }
@@ -58,7 +57,6 @@ final class PeerProbesTest {
         .hasSize(40)
         .doesNotContain("n05:1");
 
-    measures = true;
     down.add("n03:1");
     assertThat(rounds(14, nodes).getLinksList())
         .hasSize(1 + PeerProbes.GOOD_LINKS_REPORTED)
@@ -97,15 +95,14 @@ final class PeerProbesTest {
       notListening.bind(new InetSocketAddress(loopback, 0));
       String accepting = "127.0.0.1:" + open.getLocalPort();
 
-      ProbeResult measured = tcp.probe(accepting, true).join();
+      ProbeResult measured = tcp.probe(accepting).join();
       assertThat(measured.kind()).isEqualTo(ProbeResult.Kind.PASSED);
       assertThat(measured.packets()).isPositive();
       assertThat(measured.lost()).isZero();
       assertThat(measured.frameBytes()).isGreaterThanOrEqualTo(1500);
-      assertThat(tcp.probe(accepting, false).join())
-          .isEqualTo(ProbeResult.of(ProbeResult.Kind.PASSED));
+
       for (String closed : List.of("127.0.0.1:" + notListening.getLocalPort(), "no port")) {
-        assertThat(tcp.probe(closed, true).join().kind()).isEqualTo(ProbeResult.Kind.REFUSED);
+        assertThat(tcp.probe(closed).join().kind()).isEqualTo(ProbeResult.Kind.REFUSED);
       }
     }
   }

@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.control.v1.ListReplicasReply;
 import io.ashlar.control.v1.ListReplicasRequest;
 import io.ashlar.control.v1.ReplicaInfo;
-import io.ashlar.model.CloneSource;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.TestCloneSources;
 import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DiskClass;
 import io.ashlar.node.SmallNode;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.sys.BootClock;
 import io.grpc.stub.StreamObserver;
@@ -45,10 +47,10 @@ final class AgentServiceTest {
     replicas = node.replicas();
     agent =
         new AgentService(
-            Runnable::run,
-            replicas,
+            new LocalReplicas(
+                new LocalReplicas.Pool(DiskClass.DEFAULT, Runnable::run, replicas, () -> false)),
             PerLoop.single(node.coordinators()),
-            (volume, size) -> {},
+            (_, _) -> CompletableFuture.completedFuture(null),
             BootClock::nanos);
   }
 
@@ -101,7 +103,7 @@ final class AgentServiceTest {
     this.<Optional<String>>awaited(done -> replicas.create(meta(SOURCE), done::complete));
     this.<Object>awaited(
         done -> replicas.store(SOURCE).get().keepSnapshots(List.of(SNAPSHOT), done::complete));
-    ReplicaMeta clone = meta(CLONE).clonedFrom(new CloneSource(SOURCE, SNAPSHOT));
+    ReplicaMeta clone = meta(CLONE).clonedFrom(TestCloneSources.of(SOURCE, SNAPSHOT));
     List<Boolean> needs = new ArrayList<>();
     this.<Boolean>awaited(
         done ->

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.block.AlignedPool;
 import io.ashlar.disk.DiskImage;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.pool.DiskChanges;
@@ -157,7 +158,8 @@ final class DeclaredDisksTest {
                 new SecureRandom()::nextLong,
                 new AlignedPool(1 << 20),
                 loop,
-                Optional.empty())
+                Optional.empty(),
+                () -> FeatureLevel.SUPPORTED)
             .open();
   }
 

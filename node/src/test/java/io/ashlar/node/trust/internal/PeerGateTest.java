@@ -6,7 +6,6 @@ import io.ashlar.control.v1.ListPeersRequest;
 import io.ashlar.control.v1.PeerNames;
 import io.ashlar.control.v1.VolumePeers;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.net.internal.ReplicaGate;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,7 +25,6 @@ final class PeerGateTest {
   private static final VolumeId VOLUME = new VolumeId("vol-a");
 
   @TempDir Path folder;
-  private final AtomicInteger level = new AtomicInteger(Feature.VOLUME_ACCESS.level());
 
   /** Empty while the controllers are down. */
   private volatile Optional<List<String>> recorded = Optional.of(List.of("member"));
@@ -49,7 +46,7 @@ final class PeerGateTest {
 
   @BeforeEach
   void open() {
-    gate = new PeerGate(folder.resolve("peers"), level::get, () -> Set.of(VOLUME), this::respond);
+    gate = new PeerGate(folder.resolve("peers"), () -> Set.of(VOLUME), this::respond);
   }
 
   @AfterEach
@@ -122,19 +119,5 @@ final class PeerGateTest {
     gate.start();
     assertThat(stranger.decisions.take()).isEqualTo("expelled");
     assertThat(member.decisions.take()).isEqualTo("admitted");
-  }
-
-  @Test
-  void aRisingLevelDisconnectsOnlyStrangers() throws Exception {
-    level.set(Feature.VOLUME_ACCESS.level() - 1);
-    Visit member = visit("member");
-    Visit stranger = visit("stranger");
-    assertThat(List.of(connect(member), connect(stranger))).containsOnly("admitted at once");
-    gate.refresh();
-    assertThat(folder).isEmptyDirectory();
-    level.set(Feature.VOLUME_ACCESS.level());
-    gate.refresh();
-    assertThat(stranger.decisions.take()).isEqualTo("expelled");
-    assertThat(member.decisions).isEmpty();
   }
 }

@@ -7,7 +7,6 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ComparisonProgress;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.CoordinatorState;
 import io.ashlar.protocol.io.WritePipeline;
 import io.ashlar.protocol.peer.MemberLink;
@@ -109,8 +108,7 @@ public final class ReplicaComparison {
 
   /** Empty unless every compared replica is in sync, trusted and connected. */
   private Optional<List<MemberLink>> members() {
-    if (context.status().state() != CoordinatorState.SERVING
-        || !context.members().allSupport(Feature.REPLICA_COMPARISON.level())) {
+    if (context.status().state() != CoordinatorState.SERVING) {
       return Optional.empty();
     }
     List<MemberLink> readable = context.members().of(context.sets().readableMask());

@@ -14,8 +14,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Finds mistakes in this checkout's declarations without running the checks. */
@@ -66,21 +64,18 @@ final class CatalogTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"compatibility", "upgrade"})
-  void everyReleaseHasARun(String name) {
+  @Test
+  void theDataOfEveryReleaseIsChecked() {
     List<String> properties = new ArrayList<>();
     for (Definition check : checks) {
-      if (check.shortName().startsWith(name)) {
+      if (check.shortName().equals("compatibility")) {
         check.runs().forEach(run -> properties.addAll(List.of(run.properties())));
       }
     }
-    List<Release> named = List.of(Release.values());
-    if (properties.contains("ashlar.releases=between")) {
-      named = List.of(named.getFirst(), named.getLast());
-    }
-    for (Release release : named) {
-      assertThat(properties).contains("ashlar.releases=" + release);
-    }
+    assertThat(properties)
+        .contains(
+            "ashlar.releases=" + Release.values()[0],
+            "ashlar.releases=between",
+            "ashlar.releases=" + Release.latest());
   }
 }

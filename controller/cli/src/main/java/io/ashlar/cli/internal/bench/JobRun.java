@@ -54,7 +54,7 @@ public final class JobRun implements BenchRun {
   }
 
   private void fitToNamespace(ObjectNode pod) throws Pending, InterruptedException {
-    // Charts up to 0.4.0 have no such account.
+    // A namespace other than Ashlar's has no such account.
     if (findIfAllowed("/serviceaccounts/" + ACCOUNT).isPresent()) {
       pod.put("serviceAccountName", ACCOUNT);
     }

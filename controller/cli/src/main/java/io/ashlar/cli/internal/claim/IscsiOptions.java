@@ -27,15 +27,6 @@ public record IscsiOptions(
 
   public static final int DEFAULT_PORT = 3260;
 
-  public IscsiOptions(
-      String serviceType,
-      List<String> sources,
-      List<String> initiators,
-      String secret,
-      String image) {
-    this(serviceType, sources, initiators, secret, image, DEFAULT_PORT, Map.of());
-  }
-
   public IscsiOptions {
     require(port > 0 && port <= 65535, "invalid --port %s: expected 1 to 65535", port);
     for (String key : annotations.keySet()) {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 final class IscsiExportTest {
   private static final ClaimId CLAIM = new ClaimId("vms", "disk");
   private static final IscsiOptions DEFAULTS =
-      new IscsiOptions("ClusterIP", List.of(), List.of(), "", "ashlar");
+      new IscsiOptions(
+          "ClusterIP", List.of(), List.of(), "", "ashlar", IscsiOptions.DEFAULT_PORT, Map.of());
 
   private final Map<String, JsonNode> stored = new HashMap<>();
   private final ObjectApi api =
@@ -78,7 +79,9 @@ final class IscsiExportTest {
                     List.of("10.20.0.0/24"),
                     List.of("iqn.2000-01.example:a"),
                     "own",
-                    "ashlar"))
+                    "ashlar",
+                    IscsiOptions.DEFAULT_PORT,
+                    Map.of()))
             .manifests()
             .json();
     assertThat(list.path("items").findValuesAsText("kind"))
@@ -145,12 +148,38 @@ final class IscsiExportTest {
 
   @Test
   void refusesBadOptions() {
-    assertThatThrownBy(() -> new IscsiOptions("LoadBalancer", List.of(), List.of(), "", ""))
+    assertThatThrownBy(
+            () ->
+                new IscsiOptions(
+                    "LoadBalancer",
+                    List.of(),
+                    List.of(),
+                    "",
+                    "",
+                    IscsiOptions.DEFAULT_PORT,
+                    Map.of()))
         .hasMessageContaining("needs --allow");
     assertThatThrownBy(
-            () -> new IscsiOptions("NodePort", List.of("10.0.0.0/33"), List.of(), "", ""))
+            () ->
+                new IscsiOptions(
+                    "NodePort",
+                    List.of("10.0.0.0/33"),
+                    List.of(),
+                    "",
+                    "",
+                    IscsiOptions.DEFAULT_PORT,
+                    Map.of()))
         .hasMessageContaining("invalid --allow");
-    assertThatThrownBy(() -> new IscsiOptions("ClusterIP", List.of(), List.of("ALL"), "", ""))
+    assertThatThrownBy(
+            () ->
+                new IscsiOptions(
+                    "ClusterIP",
+                    List.of(),
+                    List.of("ALL"),
+                    "",
+                    "",
+                    IscsiOptions.DEFAULT_PORT,
+                    Map.of()))
         .hasMessageContaining("invalid --initiator");
   }
 }

@@ -13,10 +13,8 @@ import io.ashlar.controller.internal.health.Quarantines;
 import io.ashlar.controller.internal.node.NodeOperations;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.nodes.RemoteDisks;
-import io.ashlar.controller.state.RefusedException;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
-import io.ashlar.model.internal.Feature;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.util.ArrayList;
@@ -79,15 +77,6 @@ public record DisksResource(ApiServices context) implements Resource {
             .filter(it -> !it.isEmpty())
             .map(DiskClass::parse)
             .orElse("");
-    // A node of an earlier release would ignore the class.
-    if (!DiskClass.orDefault(diskClass).equals(DiskClass.DEFAULT)
-        && !context.cluster().volumes().allows(Feature.DISK_CLASSES)) {
-      throw new RefusedException(
-          RefusedException.Kind.WRONG_STATE,
-          "disk classes need feature level %d: finish the upgrade ('ashlar cluster get' shows what"
-              + " it waits for)",
-          Feature.DISK_CLASSES.level());
-    }
     RemoteDisks disks = disks(exchange);
     respond(
         exchange,

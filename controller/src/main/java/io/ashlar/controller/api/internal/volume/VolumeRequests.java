@@ -116,12 +116,6 @@ public final class VolumeRequests {
     }
   }
 
-  /** For a volume that a backup or an image will fill. */
-  public static VolumeRequest blank(
-      String name, Long sizeBytes, String fileSystem, Map<String, String> parameters) {
-    return blank(name, sizeBytes, fileSystem, false, parameters);
-  }
-
   public static VolumeRequest blank(
       String name,
       Long sizeBytes,

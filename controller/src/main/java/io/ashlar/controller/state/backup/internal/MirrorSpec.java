@@ -18,7 +18,7 @@ import java.util.Set;
  * docs/reference/data-protection.md describes the fields.
  */
 public record MirrorSpec(
-    @StoredAs(value = "target", since = 5) String target,
+    @StoredAs(value = "target", omitEmpty = true) String target,
     @StoredAs("namespace") String namespace,
     @StoredAs("selector") String selector,
     @StoredAs("volumes") List<String> volumes,

@@ -263,13 +263,8 @@ final class RestoreCommands {
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      // An older controller refuses a field that it does not know.
       StandbyPromotion request =
-          StandbyPromotion.builder()
-              .now(now)
-              .force(force)
-              .switchover(switchover ? true : null)
-              .build();
+          StandbyPromotion.builder().now(now).force(force).switchover(switchover).build();
       List<Restore> started = new ArrayList<>();
       for (String volume : volumes) {
         started.add(api.call(Operations.promoteStandby(inPath(volume), request)));

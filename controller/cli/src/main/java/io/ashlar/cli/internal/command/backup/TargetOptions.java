@@ -75,7 +75,7 @@ final class TargetOptions {
   private String keySecret;
 
   @Option(
-      names = {"--server-side-encryption", "--sse"},
+      names = "--server-side-encryption",
       paramLabel = "ALGORITHM",
       description = "Have S3 encrypt: AES256, aws:kms or aws:kms:dsse.")
   private String serverSideEncryption;
@@ -105,9 +105,7 @@ final class TargetOptions {
     Optional.ofNullable(serverSideEncryption).ifPresent(spec::serverSideEncryption);
     Optional.ofNullable(kmsKeyId).ifPresent(spec::kmsKeyId);
     Optional.ofNullable(asOf).ifPresent(spec::asOf);
-    if (Boolean.FALSE.equals(encrypted)) {
-      spec.encrypted(null); // controllers up to 0.3.0 refuse the field
-    }
+
     if (asOf != null && !asOf.isEmpty()) {
       spec.readOnly(true);
     }

@@ -69,7 +69,7 @@ public final class DiskCommands {
       DiskList disks = api.call(Operations.listDisks().node(node));
       for (String missing : disks.missingNodes()) {
         if (reported.add(missing)) {
-          notes().println("Node " + missing + " is unreachable or runs an older release.");
+          notes().println("Node " + missing + " is unreachable.");
         }
       }
       return disks;
@@ -123,7 +123,7 @@ public final class DiskCommands {
       }
       NewDisk.Builder request =
           NewDisk.builder().path(path).sizeBytes(ByteSizes.parse(size)).erase(erase);
-      if (!diskClass.isEmpty()) { // controllers up to 0.2.0 refuse the field
+      if (!diskClass.isEmpty()) {
         request.diskClass(diskClass);
       }
       Disk added = api.call(Operations.addDisk(node, request.build()));

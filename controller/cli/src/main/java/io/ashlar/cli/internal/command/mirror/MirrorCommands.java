@@ -151,7 +151,6 @@ public final class MirrorCommands extends NamedResource<Mirror> {
 
   @Command(
       name = "promote",
-      aliases = "failover",
       mixinStandardHelpOptions = true,
       description = {
         "Fails over: applies the newest backups that the claims have in common, promotes all"

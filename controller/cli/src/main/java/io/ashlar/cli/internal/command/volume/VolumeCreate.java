@@ -92,7 +92,7 @@ final class VolumeCreate extends VolumeVerb implements NamespaceScope.CreatesVol
       request.fileSystem(new FileSystem(fileSystem));
     }
     if (shared) {
-      request.shared(true); // controllers of release 0.1.0 reject the field
+      request.shared(true);
     }
     if (size != null) {
       request.sizeBytes(ByteSizes.parse(size));

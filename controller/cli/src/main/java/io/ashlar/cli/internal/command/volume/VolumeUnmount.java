@@ -41,15 +41,7 @@ final class VolumeUnmount extends Verb {
     require(found.claim().isEmpty(), "volume %s belongs to a claim; stop its pod instead", volume);
     String here = node.run(timeout(), "unmount", found.id());
     // Nothing here uses it now, but after a reboot the record still names the old coordinator.
-    try {
-      api.send(Operations.detachVolume(found.id(), here).unmounted(true));
-    } catch (Failure refused) {
-      if (!refused.getMessage().contains("unmounted")) {
-        throw refused;
-      }
-      // Controllers up to 0.3.0 do not know that parameter.
-      api.send(Operations.detachVolume(found.id(), here).force(true));
-    }
+    api.send(Operations.detachVolume(found.id(), here).unmounted(true));
     String holder = SharedUse.nodes(found).isPresent() ? here : found.node().orElse(here);
     out()
         .println(

@@ -1,0 +1,59 @@
+package io.ashlar.sanity.kubernetes;
+
+import static io.ashlar.sanity.internal.checks.ProductFeature.UPGRADES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.ashlar.model.FeatureLevel;
+import io.ashlar.sanity.compat.Release;
+import io.ashlar.sanity.internal.checks.Check;
+import io.ashlar.sanity.internal.checks.Check.Need;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** From the first release to this tree, by what the chart's refusal says. */
+@NeedsMachines("loads the release's image")
+@Check(
+    name = "84-stopped-upgrade",
+    needs = {Need.KUBERNETES, Need.PACKAGES},
+    kubernetes = "--plain",
+    covers = UPGRADES,
+    paths = "^deploy/helm/")
+final class StoppedUpgradeTest extends KubernetesScenario {
+  private static final Pattern REMEDY =
+      Pattern.compile("run 'kubectl ([^']*)', and repeat this command with --set (\\w+=\\d+)");
+
+  @Test
+  void isRefusedWhileItRunsAndKeepsItsDataAfterAStop() throws Exception {
+    addCloudDefaultClass();
+    installation.install(releaseWithImage(Release.V0_1_0.toString()));
+    Writer writer = new Writer(kube, "upgraded", false).start("ashlar", "256Mi");
+    List<String> daemons = kube.pods("app.kubernetes.io/component=node");
+
+    Throwable refusal = catchThrowable(() -> installation.beginUpgrade(NO_WARM_UP));
+    assertThat(refusal).hasMessageContainingAll("feature level 1", "upgrade to 0.8.0 first");
+    assertThat(kube.pods("app.kubernetes.io/component=node")).isEqualTo(daemons);
+    verify(writer);
+
+    Matcher remedy = REMEDY.matcher(refusal.getMessage());
+    assertThat(remedy.find()).isTrue();
+    writer.whileStopped(
+        () -> {
+          kube.kubectl(remedy.group(1).split(" "));
+          installation.beginUpgrade(NO_WARM_UP + ",featureLevelSoak=0s," + remedy.group(2));
+          installation.awaitRollout();
+          return null;
+        });
+    verify(writer);
+    await(
+        "the level has risen",
+        () -> ashlar("cluster", "get").contains("%1$d of %1$d".formatted(FeatureLevel.SUPPORTED)));
+    assertThat(defaultMark()).isEqualTo("true");
+    assertThat(kube.kubectl("get", "ashlarvolumes", "-o", "wide"))
+        .as("a column of the new CRD")
+        .contains("MESSAGE");
+    writer.delete();
+  }
+}
