@@ -5,7 +5,6 @@ import io.ashlar.controller.api.ClusterStatus;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.BackupLoops;
 import io.ashlar.controller.backup.Catalog;
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.failover.Fencer;
 import io.ashlar.controller.http.ControllerMetrics;
 import io.ashlar.controller.internal.declared.ClaimScheduleReconciler;
@@ -237,7 +236,7 @@ final class ControlPlane {
     asLeader.accept(
         "claim-schedules",
         new ClaimScheduleReconciler(
-                resources, new Schedules(backups), backups.catalog().schedules, cluster.platform())
+                resources, backups.schedules(), backups.catalog().schedules, cluster.platform())
             ::step);
   }
 

@@ -40,11 +40,8 @@ import io.ashlar.controller.api.internal.volume.RewindResource;
 import io.ashlar.controller.api.internal.volume.TrashResource;
 import io.ashlar.controller.api.internal.volume.VolumesResource;
 import io.ashlar.controller.backup.BackupContext;
-import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Images;
 import io.ashlar.controller.backup.Restores;
-import io.ashlar.controller.backup.Schedules;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.http.GuardedHttp;
 import java.io.IOException;
@@ -135,14 +132,14 @@ public final class ApiServer implements AutoCloseable {
 
   static List<Resource> backupResources(ApiServices context, BackupContext backups) {
     return List.of(
-        new BackupsResource(context, new Backups(backups)),
-        new TargetsResource(new Targets(backups)),
-        new HistoryResource(context, new Schedules(backups)),
-        new SchedulesResource(new Schedules(backups)),
+        new BackupsResource(context, backups.backups()),
+        new TargetsResource(backups.targets()),
+        new HistoryResource(context, backups.schedules()),
+        new SchedulesResource(backups.schedules()),
         new RestoresResource(context, new Restores(backups)),
         new MirrorsResource(new Restores(backups)),
         new RestorePlansResource(context, new Restores(backups)),
-        new FilesResource(new Backups(backups)),
+        new FilesResource(backups.backups()),
         new ImagesResource(context, new Images(backups)));
   }
 

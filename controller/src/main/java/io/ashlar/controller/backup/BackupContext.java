@@ -12,8 +12,8 @@ import io.ashlar.controller.reconcile.Cluster;
 import java.time.Duration;
 
 /**
- * The argument of the released entry points of this package. Other classes get what they use from
- * {@link BackupWiring}.
+ * The ports that backups, restores, schedules and mirrors work with, and their services. Each
+ * service gets only what it uses, from {@link BackupWiring}.
  */
 public record BackupContext(
     Services services,
@@ -50,6 +50,29 @@ public record BackupContext(
 
   TargetCredentials credentials() {
     return new TargetCredentials(catalog, environment, services.ports().keys());
+  }
+
+  public Targets targets() {
+    return new Targets(cluster(), catalog, movers(), credentials(), this::deadline);
+  }
+
+  public Backups backups() {
+    BackupWiring wiring = wiring();
+    return new Backups(
+        cluster(),
+        catalog,
+        histories(),
+        movers(),
+        targets(),
+        wiring.drills(),
+        wiring.mirrorMembers(),
+        wiring.browser());
+  }
+
+  public Schedules schedules() {
+    BackupWiring wiring = wiring();
+    return new Schedules(
+        cluster(), catalog, environment, targets(), wiring.drills(), wiring::pointHolds);
   }
 
   BackupWiring wiring() {

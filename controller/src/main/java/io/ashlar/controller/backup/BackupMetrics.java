@@ -181,7 +181,7 @@ final class BackupMetrics {
     List<Row<?>> late = new ArrayList<>();
     List<Row<?>> stuck = new ArrayList<>();
     for (VolumeRecord volume : cluster.volumes().cached().values()) {
-      Optional<Standby> following = catalog.standby(volume);
+      Optional<Standby> following = Standby.of(catalog, volume);
       if (following.isPresent()) {
         late.add(Row.of(tags(volume), following.get().overdue(nowMillis).toSeconds()));
         stuck.add(Row.of(tags(volume), following.get().obstacle().isPresent() ? 1 : 0));

@@ -46,11 +46,12 @@ import io.ashlar.controller.state.backup.ScheduleRecord;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Constructs the package-private classes of this package. Each call returns a new instance. */
+/**
+ * Constructs the services and reconcilers of the packages below. Each call returns a new instance.
+ */
 record BackupWiring(BackupContext context) {
   BackupMetrics backupMetrics() {
-    return new BackupMetrics(
-        context.cluster(), context.catalog(), drills(), new Schedules(context));
+    return new BackupMetrics(context.cluster(), context.catalog(), drills(), context.schedules());
   }
 
   BackupReconciler backupReconciler(BackupSnapshots snapshots) {
@@ -62,7 +63,7 @@ record BackupWiring(BackupContext context) {
         context.events(),
         context.services().records(),
         damageMarks(),
-        new Targets(context),
+        context.targets(),
         drills(),
         snapshots);
   }
@@ -91,7 +92,7 @@ record BackupWiring(BackupContext context) {
         context.cluster(),
         context.catalog(),
         context.environment(),
-        new Targets(context),
+        context.targets(),
         mirrorAdmission(),
         context::deadline,
         context.services().claimObjects().isPresent());
@@ -117,14 +118,14 @@ record BackupWiring(BackupContext context) {
             restoreVolumes(),
             switchovers(),
             succession(),
-            new Targets(context),
+            context.targets(),
             context::deadline,
             context.events());
     return new MirrorReconciler(
         context.cluster(),
         context.catalog(),
         context.environment(),
-        new Targets(context),
+        context.targets(),
         new MirrorStandbySteps(
             context.catalog(),
             context.histories(),
@@ -134,14 +135,14 @@ record BackupWiring(BackupContext context) {
                 context.catalog(),
                 context.services().records(),
                 promotions(),
-                new Backups(context),
+                context.backups(),
                 succession(),
                 claims,
                 context.events()),
             resync),
         new MirrorPrimarySteps(
             mirrorAdmission(),
-            new MirrorCoverage(context.cluster(), context.catalog(), new Schedules(context)),
+            new MirrorCoverage(context.cluster(), context.catalog(), context.schedules()),
             switchovers(),
             promotions(),
             resync));
@@ -155,7 +156,7 @@ record BackupWiring(BackupContext context) {
         restoreVolumes(),
         switchovers(),
         finalBackups(),
-        new Targets(context),
+        context.targets(),
         context.events());
   }
 
@@ -167,7 +168,7 @@ record BackupWiring(BackupContext context) {
         context.credentials(),
         context.services().records(),
         context.services().volumes(),
-        new Backups(context),
+        context.backups(),
         context::deadline);
   }
 
@@ -180,7 +181,7 @@ record BackupWiring(BackupContext context) {
         context.cluster(),
         context.catalog(),
         context.histories(),
-        new Targets(context),
+        context.targets(),
         claimRestores(),
         bound);
   }
@@ -194,7 +195,7 @@ record BackupWiring(BackupContext context) {
         context.services().records(),
         context.services().volumes(),
         snapshotBackups(),
-        new Targets(context),
+        context.targets(),
         new DataAccess(context.services().claimObjects()));
   }
 
@@ -220,7 +221,7 @@ record BackupWiring(BackupContext context) {
 
   FinalBackups finalBackups() {
     return new FinalBackups(
-        context.cluster(), context.catalog(), new Backups(context), succession(), switchovers());
+        context.cluster(), context.catalog(), context.backups(), succession(), switchovers());
   }
 
   Hooks hooks() {
@@ -236,7 +237,7 @@ record BackupWiring(BackupContext context) {
         context.cluster(),
         this::retentionPlan,
         repeatedSnapshots(/* asksReplicas= */ false),
-        new Schedules(context));
+        context.schedules());
   }
 
   RepeatedSnapshots repeatedSnapshots(boolean asksReplicas) {
@@ -253,12 +254,12 @@ record BackupWiring(BackupContext context) {
         context.histories(),
         context.services().volumes(),
         context::deadline,
-        new Backups(context),
+        context.backups(),
         drills(),
         restoreVolumes(),
         switchoverSteps(snapshots),
         switchovers(),
-        new Targets(context),
+        context.targets(),
         snapshots,
         mirrorHolds());
   }
@@ -285,7 +286,7 @@ record BackupWiring(BackupContext context) {
         context.events(),
         context.services().snapshots(),
         this::retentionPlan,
-        new Backups(context));
+        context.backups());
   }
 
   ScheduleRunner scheduleRunner(BackupSnapshots snapshots, Hooks hooks, BooleanSupplier leads) {
@@ -294,14 +295,14 @@ record BackupWiring(BackupContext context) {
         context.catalog(),
         repeatedSnapshots(/* asksReplicas= */ true),
         scheduleExpiry(),
-        new Schedules(context),
+        context.schedules(),
         new HookedRuns(
             context.catalog(),
             context.services().records(),
             hooks,
             snapshots,
-            new Backups(context),
-            new Targets(context)),
+            context.backups(),
+            context.targets()),
         new HookLanes(context.cluster().platform(), leads),
         new RunGroups(context.environment()),
         mirrorMembers());
@@ -313,9 +314,9 @@ record BackupWiring(BackupContext context) {
         context.movers(),
         context.services().records(),
         context.services().volumes(),
-        new Backups(context),
+        context.backups(),
         restoreVolumes(),
-        new Targets(context));
+        context.targets());
   }
 
   Succession succession() {
@@ -326,7 +327,7 @@ record BackupWiring(BackupContext context) {
   SwitchoverSteps switchoverSteps(BackupSnapshots snapshots) {
     return new SwitchoverSteps(
         context.catalog(),
-        new Backups(context),
+        context.backups(),
         succession(),
         switchovers(),
         writerAdmission(),
@@ -339,11 +340,11 @@ record BackupWiring(BackupContext context) {
         context.catalog(),
         context.credentials(),
         context::deadline,
-        new Backups(context),
+        context.backups(),
         restoreVolumes(),
         succession(),
         writerAdmission(),
-        new Targets(context));
+        context.targets());
   }
 
   TargetSync targetSync() {

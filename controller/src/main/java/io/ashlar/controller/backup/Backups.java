@@ -5,9 +5,14 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.backup.internal.Manifests;
+import io.ashlar.controller.backup.internal.Movers;
 import io.ashlar.controller.backup.internal.PointFiles;
+import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.schedule.Drills;
+import io.ashlar.controller.internal.standby.MirrorMembers;
 import io.ashlar.controller.internal.standby.Standby;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -35,7 +40,35 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Requests about backups. They return once recorded; {@link BackupReconciler} does the work. */
-public record Backups(BackupContext context) {
+public final class Backups {
+  private final Cluster cluster;
+  private final Catalog catalog;
+  private final Histories histories;
+  private final Movers movers;
+  private final Targets targets;
+  private final Drills drills;
+  private final MirrorMembers mirrorMembers;
+  private final PointFiles files;
+
+  public Backups(
+      Cluster cluster,
+      Catalog catalog,
+      Histories histories,
+      Movers movers,
+      Targets targets,
+      Drills drills,
+      MirrorMembers mirrorMembers,
+      PointFiles files) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.histories = histories;
+    this.movers = movers;
+    this.targets = targets;
+    this.drills = drills;
+    this.mirrorMembers = mirrorMembers;
+    this.files = files;
+  }
+
   /**
    * @param volumes taken at one instant
    * @param schedule empty for a manual backup
@@ -77,7 +110,7 @@ public record Backups(BackupContext context) {
       if (backup.phase() == Phase.PENDING && draft.hookFailure().isEmpty()) {
         throw new RefusedException(Kind.WRONG_STATE, "its snapshot was deleted");
       }
-      var _ = context.catalog().backups.create(VolumeKeys.ofName(draft.name()), backup);
+      var _ = catalog.backups.create(VolumeKeys.ofName(draft.name()), backup);
     }
   }
 
@@ -92,7 +125,7 @@ public record Backups(BackupContext context) {
             && volumes.stream().map(VolumeRecord::id).distinct().count() == volumes.size(),
         "name one or more volumes, each once");
     require(!Manifest.isId(request.name()), "name '%s' looks like a backup id", request.name());
-    new Targets(context).requireWritable(request.target());
+    targets.requireWritable(request.target());
     for (VolumeRecord volume : volumes) {
       if (!volume.visible()) {
         throw VolumeRecords.notFound(volume.spec().name());
@@ -114,11 +147,11 @@ public record Backups(BackupContext context) {
    * A name for the snapshots of one instant. Random, so that a reused name never finds old ones.
    */
   public String newGroup() {
-    return BackupRecord.SNAPSHOT_PREFIX + context.cluster().randomId();
+    return BackupRecord.SNAPSHOT_PREFIX + cluster.randomId();
   }
 
   private List<String> members(Request request) {
-    return context.wiring().mirrorMembers().declaredFor(request.volumes(), request.target());
+    return mirrorMembers.declaredFor(request.volumes(), request.target());
   }
 
   /** A member cannot be added to a group whose instant has passed. */
@@ -129,7 +162,7 @@ public record Backups(BackupContext context) {
     List<BackupRecord> existing =
         volumes.stream()
             .map(it -> VolumeKeys.ofName(nameFor(request.name(), it)))
-            .flatMap(key -> context.catalog().backups.get(key).stream())
+            .flatMap(key -> catalog.backups.get(key).stream())
             .map(Versioned::value)
             .toList();
     for (BackupRecord member : existing) {
@@ -158,7 +191,7 @@ public record Backups(BackupContext context) {
         group,
         request.volumes().size(),
         Manifests.volume(volume),
-        Manifests.untaken(volume, context.epochMillis()),
+        Manifests.untaken(volume, cluster.platform().epochMillis()),
         Manifest.Content.NONE,
         role,
         "",
@@ -169,7 +202,7 @@ public record Backups(BackupContext context) {
   private BackupRecord create(Request request, VolumeRecord volume, Manifest draft) {
     String name = draft.name();
     String key = VolumeKeys.ofName(name);
-    Records<BackupRecord> records = context.catalog().backups;
+    Records<BackupRecord> records = catalog.backups;
     BackupRecord backup =
         records
             .create(key, BackupRecord.wanted(request.target(), draft, request.options()))
@@ -191,19 +224,22 @@ public record Backups(BackupContext context) {
   }
 
   private Optional<Lineage> lineage(VolumeRecord volume) {
-    return Optional.of(context.histories().lineageOf(volume));
+    return Optional.of(histories.lineageOf(volume));
   }
 
   /** For standbys, which cannot read it from backups that retention has thinned out. */
   private Optional<Long> intervalSeconds(String schedule) {
     return Optional.of(schedule)
         .filter(it -> !it.isEmpty())
-        .flatMap(context.catalog().schedules.cached()::get)
-        .map(it -> Standby.intervalSeconds(it.value().spec().times(), context.epochMillis()));
+        .flatMap(catalog.schedules.cached()::get)
+        .map(
+            it ->
+                Standby.intervalSeconds(
+                    it.value().spec().times(), cluster.platform().epochMillis()));
   }
 
   private String newId(String key) {
-    return "bak-" + key + "-" + context.cluster().randomId().substring(8);
+    return "bak-" + key + "-" + cluster.randomId().substring(8);
   }
 
   /**
@@ -229,17 +265,14 @@ public record Backups(BackupContext context) {
             Manifest.Content.NONE,
             ofFinal ? "" : Manifest.FORKED,
             ofFinal ? applied : "",
-            lineage(context.histories().restored(volume, true)),
+            lineage(histories.restored(volume, true)),
             Optional.empty());
     var _ =
-        context
-            .catalog()
-            .backups
-            .create(
-                key,
-                BackupRecord.wanted(
-                        restore.source().target(), draft, new BackupRecord.Options(false, true))
-                    .in(Phase.RUNNING, draft));
+        catalog.backups.create(
+            key,
+            BackupRecord.wanted(
+                    restore.source().target(), draft, new BackupRecord.Options(false, true))
+                .in(Phase.RUNNING, draft));
   }
 
   public static void requireSame(BackupRecord backup, String volumeId, String target) {
@@ -253,13 +286,17 @@ public record Backups(BackupContext context) {
     }
   }
 
+  public Targets targets() {
+    return targets;
+  }
+
   public PointFiles files() {
-    return context.wiring().browser();
+    return files;
   }
 
   /** In the order of their ids. */
   public List<BackupRecord> list() {
-    return context.catalog().backups.cached().values().stream()
+    return catalog.backups.cached().values().stream()
         .sorted(Comparator.comparing(BackupRecord::id))
         .toList();
   }
@@ -270,8 +307,7 @@ public record Backups(BackupContext context) {
 
   /** As if no other backups existed. */
   public BackupRecord get(String idOrName, Predicate<BackupRecord> among) {
-    return context
-        .catalog()
+    return catalog
         .byId(Manifest.isId(idOrName) ? idOrName : idOf(idOrName, among))
         .map(Versioned::value)
         .filter(among)
@@ -298,23 +334,21 @@ public record Backups(BackupContext context) {
 
   /** Also cancels one that is running. */
   public void delete(BackupRecord backup) {
-    new Targets(context).requireWritable(backup.target());
-    context.catalog().update(backup.id(), Backups::deleting);
+    targets.requireWritable(backup.target());
+    catalog.update(backup.id(), Backups::deleting);
   }
 
   /** Deletes a backup only while it is unfinished. */
   public void cancel(BackupRecord backup) {
-    context
-        .catalog()
-        .update(
-            backup.id(),
-            now -> {
-              if (!now.unfinished() && now.phase() != Phase.DELETING) {
-                throw new RefusedException(
-                    Kind.WRONG_STATE, "backup '%s' has ended", now.manifest().name());
-              }
-              return deleting(now);
-            });
+    catalog.update(
+        backup.id(),
+        now -> {
+          if (!now.unfinished() && now.phase() != Phase.DELETING) {
+            throw new RefusedException(
+                Kind.WRONG_STATE, "backup '%s' has ended", now.manifest().name());
+          }
+          return deleting(now);
+        });
   }
 
   private static BackupRecord deleting(BackupRecord backup) {
@@ -326,50 +360,43 @@ public record Backups(BackupContext context) {
   }
 
   public void verify(BackupRecord backup) {
-    context
-        .catalog()
-        .update(
-            backup.id(),
-            now -> {
-              requireReady(now);
-              return now.verification() == Verification.RUNNING
-                  ? now
-                  : now.with(Verification.RUNNING).withProgress(0, 0);
-            });
+    catalog.update(
+        backup.id(),
+        now -> {
+          requireReady(now);
+          return now.verification() == Verification.RUNNING
+              ? now
+              : now.with(Verification.RUNNING).withProgress(0, 0);
+        });
   }
 
   /** The backup then counts as not checked, and a drill that verifies it fails. */
   public void cancelVerification(String id) {
-    Versioned<BackupRecord> stored = context.catalog().byId(id).orElseThrow(() -> gone(id));
+    Versioned<BackupRecord> stored = catalog.byId(id).orElseThrow(() -> gone(id));
     BackupRecord backup = stored.value();
     if (backup.verification() != Verification.RUNNING) {
       throw new RefusedException(
           Kind.WRONG_STATE, "the verification of backup '%s' has ended", backup.manifest().name());
     }
     BackupRecord cancelled = backup.with(Verification.FAILED).with(Attempt.ended(Rewind.CANCELLED));
-    if (context.catalog().backups.swap(stored, cancelled).isEmpty()) {
+    if (catalog.backups.swap(stored, cancelled).isEmpty()) {
       throw new RefusedException(Kind.IN_PROGRESS, "the verification has advanced. Retry.");
     }
-    var _ = context.movers().cancel(backup.attempt()); // a job that stays only reads
+    var _ = movers.cancel(backup.attempt()); // a job that stays only reads
   }
 
   /** It counts as failed, so the next backup is drilled. Its scratch volume is then deleted. */
   public void cancelDrill(String id) {
-    context.wiring().drills().end(id, Rewind.CANCELLED);
-    if (context.catalog().byId(id).filter(it -> it.value().drilling()).isPresent()) {
+    drills.end(id, Rewind.CANCELLED);
+    if (catalog.byId(id).filter(it -> it.value().drilling()).isPresent()) {
       throw new RefusedException(Kind.IN_PROGRESS, "the drill has advanced. Retry.");
     }
   }
 
   public void verifyUnlessDamaged(String id) {
-    context
-        .catalog()
-        .update(
-            id,
-            now ->
-                now.good() && !now.busy()
-                    ? now.with(Verification.RUNNING).withProgress(0, 0)
-                    : now);
+    catalog.update(
+        id,
+        now -> now.good() && !now.busy() ? now.with(Verification.RUNNING).withProgress(0, 0) : now);
   }
 
   public static void requireReady(BackupRecord backup) {

@@ -7,17 +7,12 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.controller.internal.location.Locations;
 import io.ashlar.controller.internal.repository.SasExpiries;
 import io.ashlar.controller.internal.repository.TargetChanges;
-import io.ashlar.controller.internal.standby.Standby;
-import io.ashlar.controller.internal.standby.Successor;
 import io.ashlar.controller.internal.tenancy.HandOvers;
 import io.ashlar.controller.keys.internal.KeyDependents;
 import io.ashlar.controller.keys.internal.RepositoryKeyCopies;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
-import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
-import io.ashlar.controller.state.backup.Restore;
-import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.state.backup.internal.MirrorRecord;
@@ -199,17 +194,6 @@ public final class Catalog implements AutoCloseable {
     return newest(volumeId, target, it -> it.good() && it.base() && it.target().equals(target));
   }
 
-  /** A standby in this state, beside the backups that it follows, from the caches. */
-  public Standby following(VolumeRecord volume, Restore standby) {
-    Restore.Source source = standby.source();
-    return new Standby(
-        standby,
-        targets.cached().get(source.target()).map(Versioned::value),
-        ofVolume(source.volume(), source.target()).toList(),
-        this::isUsable,
-        Successor.of(this, volume, source));
-  }
-
   /** The first backups of the volumes that have taken over from a final backup, oldest first. */
   public List<BackupRecord> baselinesOf(String finalBackup) {
     return backups.cached().withTerm(finalBackup).stream()
@@ -218,13 +202,6 @@ public final class Catalog implements AutoCloseable {
         .sorted(
             Comparator.comparingLong(BackupRecord::createdMillis).thenComparing(BackupRecord::id))
         .toList();
-  }
-
-  /** Empty unless the volume is a standby. */
-  public Optional<Standby> standby(VolumeRecord volume) {
-    return RestoreChanges.active(volume)
-        .filter(it -> it.follows() && volume.visible())
-        .map(it -> following(volume, it));
   }
 
   /** A consistent read. */

@@ -5,7 +5,10 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.history.HeldPoint;
 import io.ashlar.controller.internal.schedule.DrillState;
+import io.ashlar.controller.internal.schedule.Drills;
+import io.ashlar.controller.internal.schedule.PointHolds;
 import io.ashlar.controller.internal.schedule.ScheduleLoad;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -25,9 +28,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Requests about schedules, and which volumes they select. */
-public record Schedules(BackupContext context) {
+public final class Schedules {
+  private final Cluster cluster;
+  private final Catalog catalog;
+  private final BackupEnvironment environment;
+  private final Targets targets;
+  private final Drills drills;
+  private final Supplier<PointHolds> pointHolds;
+
+  public Schedules(
+      Cluster cluster,
+      Catalog catalog,
+      BackupEnvironment environment,
+      Targets targets,
+      Drills drills,
+      Supplier<PointHolds> pointHolds) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.environment = environment;
+    this.targets = targets;
+    this.drills = drills;
+    this.pointHolds = pointHolds;
+  }
 
   public List<Versioned<ScheduleRecord>> list() {
     return records().cached().all();
@@ -45,7 +70,7 @@ public record Schedules(BackupContext context) {
     boolean sameTimes = before.isPresent() && before.get().cron().equals(given.cron());
     ScheduleSpec spec = sameTimes ? given : given.withCron(Cron.portable(given.cron()));
     if (!spec.target().isEmpty()) {
-      new Targets(context).requireWritable(spec.target());
+      targets.requireWritable(spec.target());
     }
     // A volume that was deleted since it was named must not block other changes, such as a
     // suspension.
@@ -54,7 +79,8 @@ public record Schedules(BackupContext context) {
         unknown(spec, matching(spec)).stream().filter(it -> !named.contains(it)).toList();
     require(unknown.isEmpty(), "no such volume: %s", unknown);
     return records()
-        .create(name, observed(ScheduleRecord.of(spec).countingFrom(context.epochMillis())))
+        .create(
+            name, observed(ScheduleRecord.of(spec).countingFrom(cluster.platform().epochMillis())))
         .or(() -> records().update(name, old -> observed(old.with(spec))))
         .orElseGet(() -> get(name));
   }
@@ -62,14 +88,12 @@ public record Schedules(BackupContext context) {
   /** See {@link RetentionState#observed}. */
   public ScheduleRecord observed(ScheduleRecord schedule) {
     return RetentionState.observed(
-        schedule,
-        context.cluster().clock().age().era(),
-        context.cluster().nodes().time().latestMillis());
+        schedule, cluster.clock().age().era(), cluster.nodes().time().latestMillis());
   }
 
   /** The points that only the schedule's grace period still holds, from the caches. */
   public List<HeldPoint> expiring(Versioned<ScheduleRecord> schedule) {
-    return context.wiring().pointHolds().expiring(schedule);
+    return pointHolds.get().expiring(schedule);
   }
 
   /** Ends the grace period, so that those points are deleted. */
@@ -86,13 +110,15 @@ public record Schedules(BackupContext context) {
    * snapshots and backups that are missing. Also repeats the drills that have failed.
    */
   public Versioned<ScheduleRecord> retry(String name) {
-    context.wiring().drills().repeatFailed(name);
+    drills.repeatFailed(name);
     return records()
         .update(
             get(name).key(),
             now -> {
               if (now.message().isEmpty()
-                  || now.dueMillis().filter(it -> it <= context.epochMillis()).isPresent()) {
+                  || now.dueMillis()
+                      .filter(it -> it <= cluster.platform().epochMillis())
+                      .isPresent()) {
                 return now;
               }
               return now.lastDueMillis()
@@ -110,12 +136,12 @@ public record Schedules(BackupContext context) {
 
   /** The points of a history, oldest first, with what holds them. From the caches. */
   public List<HeldPoint> holds(ClaimHistory history) {
-    return context.wiring().pointHolds().of(history);
+    return pointHolds.get().of(history);
   }
 
   /** A warning if its runs could fill etcd. Blocks. */
   public Optional<String> loadWarning(ScheduleSpec spec) {
-    return ScheduleLoad.warning(spec, matching(spec).size(), context.epochMillis());
+    return ScheduleLoad.warning(spec, matching(spec).size(), cluster.platform().epochMillis());
   }
 
   /** Its snapshots and backups stay. */
@@ -127,7 +153,7 @@ public record Schedules(BackupContext context) {
 
   /** For each volume and schedule with a drill, from the caches. */
   public List<DrillState> drills() {
-    return context.wiring().drills().states();
+    return drills.states();
   }
 
   List<VolumeRecord> select(ScheduleSpec spec) {
@@ -142,10 +168,10 @@ public record Schedules(BackupContext context) {
   public List<VolumeRecord> matching(ScheduleSpec spec) {
     Set<VolumeId> claimed =
         spec.selectsClaims()
-            ? Set.copyOf(context.environment().claimedVolumes(spec.namespace(), spec.selector()))
+            ? Set.copyOf(environment.claimedVolumes(spec.namespace(), spec.selector()))
             : Set.of();
     Predicate<VolumeRecord> named = named(spec.volumes());
-    return context.cluster().volumes().cached().values().stream()
+    return cluster.volumes().cached().values().stream()
         .filter(it -> it.visible() && !RestoreChanges.isScratch(it))
         .filter(
             it ->
@@ -169,11 +195,11 @@ public record Schedules(BackupContext context) {
       if (patterns.stream().noneMatch(it -> matchesClaim(it, volume))) {
         return false;
       }
-      return context.environment() instanceof StandaloneEnvironment
+      return environment instanceof StandaloneEnvironment
           || bound
               .computeIfAbsent(
                   volume.spec().claim().orElseThrow().namespace(),
-                  namespace -> Set.copyOf(context.environment().claimedVolumes(namespace, "")))
+                  namespace -> Set.copyOf(environment.claimedVolumes(namespace, "")))
               .contains(volume.id());
     };
   }
@@ -211,6 +237,6 @@ public record Schedules(BackupContext context) {
   }
 
   private Records<ScheduleRecord> records() {
-    return context.catalog().schedules;
+    return catalog.schedules;
   }
 }

@@ -1,7 +1,9 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.controller.backup.internal.Movers;
+import io.ashlar.controller.internal.repository.TargetCredentials;
 import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -18,20 +20,40 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Requests about backup targets. */
-public record Targets(BackupContext context) {
+public final class Targets {
+  private final Cluster cluster;
+  private final Catalog catalog;
+  private final Movers movers;
+  private final TargetCredentials credentials;
+  private final Supplier<Deadline> deadline;
+
+  public Targets(
+      Cluster cluster,
+      Catalog catalog,
+      Movers movers,
+      TargetCredentials credentials,
+      Supplier<Deadline> deadline) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.movers = movers;
+    this.credentials = credentials;
+    this.deadline = deadline;
+  }
+
   public List<Versioned<TargetRecord>> list() {
     return records().cached().all();
   }
 
   public Versioned<TargetRecord> get(String name) {
-    return context.catalog().target(name);
+    return catalog.target(name);
   }
 
   /** The wrapping keys that its backups of encrypted volumes need, by their oldest backup. */
   public List<String> volumeKeys(String name) {
-    return context.catalog().backups.cached().values().stream()
+    return catalog.backups.cached().values().stream()
         .filter(it -> it.isIn(name))
         .sorted(Comparator.comparingLong(BackupRecord::createdMillis))
         .flatMap(it -> it.manifest().volume().key().stream())
@@ -42,10 +64,8 @@ public record Targets(BackupContext context) {
 
   /** When its credentials expire, if that is known and soon. */
   public Optional<Instant> imminentExpiry(String name) {
-    return context
-        .catalog()
-        .sasExpiries
-        .imminent(name, Instant.ofEpochMilli(context.epochMillis()));
+    return catalog.sasExpiries.imminent(
+        name, Instant.ofEpochMilli(cluster.platform().epochMillis()));
   }
 
   /** Creates or replaces it. Refuses a change that would make it unavailable. */
@@ -56,16 +76,8 @@ public record Targets(BackupContext context) {
         .get(name)
         .ifPresent(
             old ->
-                context
-                    .catalog()
-                    .targetChanges
-                    .requireUsable(
-                        name,
-                        old.value(),
-                        spec,
-                        context.movers(),
-                        context.credentials(),
-                        context.deadline()));
+                catalog.targetChanges.requireUsable(
+                    name, old.value(), spec, movers, credentials, deadline.get()));
     return records()
         .create(name, TargetRecord.of(spec))
         .or(() -> records().update(name, old -> old.toBeListed(spec)))
@@ -94,7 +106,7 @@ public record Targets(BackupContext context) {
   /** The same for several targets, by name. */
   public Map<String, TargetRecord> awaitListings(
       List<String> names, String requester, Deadline deadline) {
-    Set<String> requested = context.catalog().listingRequestedFor;
+    Set<String> requested = catalog.listingRequestedFor;
     for (String name : names) {
       if (!requested.contains(requester) && !get(name).value().pending()) {
         var _ = sync(name);
@@ -132,7 +144,7 @@ public record Targets(BackupContext context) {
 
   private void requireUnused(String name) {
     List<String> schedules =
-        context.catalog().schedules.list().stream()
+        catalog.schedules.list().stream()
             .filter(it -> it.value().spec().target().equals(name))
             .map(Versioned::key)
             .sorted()
@@ -153,13 +165,12 @@ public record Targets(BackupContext context) {
   /** Its record may have the last copy, unless the last listing has seen one in the repository. */
   private void keepKey(String name, TargetRecord target) {
     if (target.key().isEmpty()
-        || context.catalog().repositoryKeys.keep(target.initialized(), target.key().get())) {
+        || catalog.repositoryKeys.keep(target.initialized(), target.key().get())) {
       return;
     }
     boolean stored = target.available() && target.message().isEmpty();
     if (!stored
-        && context.catalog().backups.cached().values().stream()
-            .anyMatch(it -> it.isIn(name) && it.good())) {
+        && catalog.backups.cached().values().stream().anyMatch(it -> it.isIn(name) && it.good())) {
       throw new RefusedException(
               Kind.WRONG_STATE,
               "the record of backup target '%s' may hold the last copy of its backups' key, and"
@@ -195,6 +206,6 @@ public record Targets(BackupContext context) {
   }
 
   private Records<TargetRecord> records() {
-    return context.catalog().targets;
+    return catalog.targets;
   }
 }

@@ -2,7 +2,6 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.node.AdoptionService;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.operation.OperationService;
@@ -202,9 +201,9 @@ final class Administrator {
           case SCHEDULE_DELETE ->
               () -> {
                 requireWarning(action);
-                new Schedules(site.backups()).delete(words.getFirst());
+                site.backups().schedules().delete(words.getFirst());
               };
-          case SCHEDULE_RETRY -> () -> new Schedules(site.backups()).retry(words.getFirst());
+          case SCHEDULE_RETRY -> () -> site.backups().schedules().retry(words.getFirst());
           case CLUSTER_CONFIRM_TIME -> () -> confirmTime(action);
           case CLUSTER_RECOVER ->
               () -> {
@@ -297,7 +296,7 @@ final class Administrator {
   }
 
   private Backups backups() {
-    return new Backups(site.backups());
+    return site.backups().backups();
   }
 
   private void deleteBackup(Action action) {

@@ -2,7 +2,6 @@ package io.ashlar.controller.sim;
 
 import static io.ashlar.controller.sim.MirrorSide.NAME;
 
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.SnapshotBook;
 import io.ashlar.controller.state.VolumeKeys;
@@ -180,13 +179,13 @@ final class AgedScenario {
     west.awaitFreshData(east);
     east.stopApplication();
     east.request(it -> it.delete(NAME));
-    first.call(() -> new Schedules(first.backups()).delete(NAME));
+    first.call(() -> first.backups().schedules().delete(NAME));
     west.request(it -> it.promote(NAME, MirrorSpec.LATEST, false));
     west.awaitPhase(MirrorRecord.Phase.PRIMARY);
     Violation.require(west.read().equals(written), "an old standby is promoted with other data");
     west.stopApplication();
     west.request(it -> it.delete(NAME));
-    second.call(() -> new Schedules(second.backups()).delete(NAME));
+    second.call(() -> second.backups().schedules().delete(NAME));
   }
 
   /** A volume that can no longer be attached still has epochs for its backup. */

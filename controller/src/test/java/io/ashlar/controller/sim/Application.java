@@ -3,7 +3,6 @@ package io.ashlar.controller.sim;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Images;
 import io.ashlar.controller.backup.Restores;
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.ports.ClaimObjects;
@@ -207,7 +206,8 @@ final class Application {
                           ModelSite.NAMESPACE + "/" + claim, "copying", site.now()));
           case BACKUP ->
               () ->
-                  new Backups(site.backups())
+                  site.backups()
+                      .backups()
                       .create(
                           new Backups.Request(
                               name,
@@ -215,11 +215,11 @@ final class Application {
                               List.of(volume),
                               "",
                               BackupRecord.Options.DEFAULT));
-          case VERIFY -> () -> new Backups(site.backups()).verify(backup);
+          case VERIFY -> () -> site.backups().backups().verify(backup);
           case RESTORE, STANDBY ->
               () -> site.restores().create(fresh, backup, verb == Verb.STANDBY, "");
           case IMPORT -> () -> new Images(site.backups()).begin(fresh, name, "");
-          case DRILL -> () -> new Schedules(site.backups()).put(PREFIX, drills(id, "@every 5m"));
+          case DRILL -> () -> site.backups().schedules().put(PREFIX, drills(id, "@every 5m"));
           case DEMOTE ->
               () -> {
                 stopPod(volume.id());
@@ -300,7 +300,7 @@ final class Application {
       RestoreChanges.active(volume)
           .filter(Restore::demoted)
           .flatMap(Restore::applied)
-          .map(it -> new Backups(site.backups()).get(it.backup()))
+          .map(it -> site.backups().backups().get(it.backup()))
           .ifPresent(it -> site.restores().create(fresh, it, true, ""));
     } else {
       var _ = site.restores().promote(standbys.getFirst(), Restores.Promotion.SWITCHOVER);
@@ -367,7 +367,7 @@ final class Application {
   }
 
   void stopDrills() {
-    var _ = site.refusal(() -> new Schedules(site.backups()).delete(PREFIX));
+    var _ = site.refusal(() -> site.backups().schedules().delete(PREFIX));
   }
 
   /** Ends what lasts until its user ends it. Where that is refused, the volume is deleted. */

@@ -2,8 +2,6 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.control.v1.FileQuery;
 import io.ashlar.controller.backup.BackupEnvironment;
-import io.ashlar.controller.backup.Backups;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.backup.internal.ClaimClass;
 import io.ashlar.controller.backup.internal.HookPods;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -69,7 +67,7 @@ final class BackupEpisodes {
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
-    sites.forEach(it -> it.call(() -> new Targets(it.backups()).put(ModelSite.TARGET, spec)));
+    sites.forEach(it -> it.call(() -> it.backups().targets().put(ModelSite.TARGET, spec)));
   }
 
   void checkRound() {
@@ -92,9 +90,9 @@ final class BackupEpisodes {
   }
 
   private static TargetRecord listed(ModelSite at) {
-    at.call(() -> new Targets(at.backups()).sync(ModelSite.TARGET));
-    var _ = at.refusal(() -> new Targets(at.backups()).requireAvailable(ModelSite.TARGET));
-    return at.get(() -> new Targets(at.backups()).get(ModelSite.TARGET)).value();
+    at.call(() -> at.backups().targets().sync(ModelSite.TARGET));
+    var _ = at.refusal(() -> at.backups().targets().requireAvailable(ModelSite.TARGET));
+    return at.get(() -> at.backups().targets().get(ModelSite.TARGET)).value();
   }
 
   /** Opens the oldest scheduled backup, in either cluster. */
@@ -108,7 +106,9 @@ final class BackupEpisodes {
             backup -> {
               reader.call(
                   () ->
-                      new Backups(reader.backups())
+                      reader
+                          .backups()
+                          .backups()
                           .files()
                           .read(backup, FileQuery.getDefaultInstance(), ""));
               if (reader != site) {
@@ -120,7 +120,7 @@ final class BackupEpisodes {
   }
 
   private static List<BackupRecord> scheduled(ModelSite at) {
-    return at.get(() -> new Backups(at.backups()).list()).stream()
+    return at.get(() -> at.backups().backups().list()).stream()
         .filter(it -> it.good() && !it.manifest().schedule().isEmpty())
         .toList();
   }

@@ -3,8 +3,6 @@ package io.ashlar.controller.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.backup.Backups;
-import io.ashlar.controller.backup.Schedules;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.status.Action;
 import io.ashlar.controller.internal.status.Checklist;
 import io.ashlar.controller.internal.status.ChecklistService;
@@ -52,7 +50,7 @@ final class BackupRemediesTest {
   }
 
   private Backups backups() {
-    return new Backups(site.backups());
+    return site.backups().backups();
   }
 
   private void assertOneNewBackupAfterRepair(String former) {
@@ -141,7 +139,7 @@ final class BackupRemediesTest {
   @Test
   void aScheduleWhoseVolumeIsGoneIsDeleted() {
     ScheduleSpec daily = Application.drills(volume.value(), "@daily");
-    site.call(() -> new Schedules(site.backups()).put("orphan", daily));
+    site.call(() -> site.backups().schedules().put("orphan", daily));
     site.purge(volume);
     timeline.run(Duration.ofDays(2));
     assertThat(site.get(() -> site.client().findingCodes())).contains("ScheduleFailed");
@@ -149,7 +147,7 @@ final class BackupRemediesTest {
     administrator.accepts = it -> it.verb() == Action.Verb.SCHEDULE_DELETE;
     administrator.repair();
 
-    assertThat(new Schedules(site.backups()).list()).isEmpty();
+    assertThat(site.backups().schedules().list()).isEmpty();
   }
 
   @Test
@@ -217,7 +215,7 @@ final class BackupRemediesTest {
 
     administrator.repair();
     assertThat(ModelSite.snapshots(site.record(volume))).hasSize(1);
-    site.call(() -> new Schedules(site.backups()).retry("monthly"));
+    site.call(() -> site.backups().schedules().retry("monthly"));
     timeline.run(Duration.ofDays(3));
     assertThat(ModelSite.snapshots(site.record(volume))).hasSize(1);
   }
@@ -225,7 +223,7 @@ final class BackupRemediesTest {
   @Test
   void aFailedDrillIsRepeatedWithoutWaitingForTheNextBackup() {
     ScheduleSpec daily = Application.drills(volume.value(), "@daily");
-    site.call(() -> new Schedules(site.backups()).put("drilled", daily));
+    site.call(() -> site.backups().schedules().put("drilled", daily));
     timeline.run(site.untilMidnight().minusSeconds(5));
     site.await("a backup", () -> backups().list().stream().anyMatch(BackupRecord::good));
     site.movers.targetDown = true;
@@ -287,7 +285,7 @@ final class BackupRemediesTest {
     assertThat(backupsCheck().result()).isEqualTo("passed");
 
     site.movers.listingFails = true;
-    site.call(() -> new Targets(site.backups()).sync(ModelSite.TARGET));
+    site.call(() -> site.backups().targets().sync(ModelSite.TARGET));
     site.await("an outage", () -> site.client().findingCodes().contains("BackupTargetUnavailable"));
     assertThat(backupsCheck().result()).isEqualTo("failed");
     assertThat(backupsCheck().message()).contains(ModelSite.TARGET);

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.backup.Manifest;
-import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Schedules;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.history.Forks;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
@@ -108,7 +106,7 @@ final class ClaimHistoryTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
-    site.call(() -> new Schedules(site.backups()).put("regular", spec));
+    site.call(() -> site.backups().schedules().put("regular", spec));
   }
 
   private VolumeId restore(ModelSite in, String backup, boolean standby) {
@@ -146,7 +144,7 @@ final class ClaimHistoryTest {
     repositories.addTarget("copy", copy, true);
 
     assertThat(site.read(site.provision("db", FROM_COPY))).isEqualTo(token);
-    assertThat(new Backups(site.backups()).list()).singleElement().matches(BackupRecord::damaged);
+    assertThat(site.backups().backups().list()).singleElement().matches(BackupRecord::damaged);
   }
 
   @Test
@@ -276,7 +274,7 @@ final class ClaimHistoryTest {
     purge(volume);
 
     schedule("@hourly", name, false, 0, "1h");
-    assertThat(new Schedules(site.backups()).get("regular").value().spec().cron())
+    assertThat(site.backups().schedules().get("regular").value().spec().cron())
         .isEqualTo("@hourly");
     assertThatThrownBy(() -> schedule("@hourly", "mistyped", false, 0, "1h"))
         .hasMessageContaining("no such volume: [mistyped]");
@@ -288,7 +286,7 @@ final class ClaimHistoryTest {
     var _ = claim("other");
     for (String pattern : List.of("/db", "/d*")) {
       schedule("@daily", ModelSite.NAMESPACE + pattern, false, 0, "1h");
-      Schedules schedules = new Schedules(site.backups());
+      Schedules schedules = site.backups().schedules();
       assertThat(schedules.matching(schedules.get("regular").value().spec()))
           .extracting(VolumeRecord::id)
           .containsExactly(volume);
@@ -411,7 +409,7 @@ final class ClaimHistoryTest {
     site.call(() -> site.client().rewind(volume, snapshot));
     assertThat(site.awaitRewind(volume)).isEmpty();
     settle();
-    site.call(() -> new Targets(site.backups()).delete(ModelSite.TARGET));
+    site.call(() -> site.backups().targets().delete(ModelSite.TARGET));
     purge(volume);
 
     assertThat(LeakSearch.in(site.world, site.world.controllers.any()))

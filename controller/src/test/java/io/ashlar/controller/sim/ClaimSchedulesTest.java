@@ -2,7 +2,6 @@ package io.ashlar.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.declared.ClaimScheduleSpec;
 import io.ashlar.controller.internal.declared.ClaimScheduleStatus;
 import io.ashlar.controller.internal.declared.SchedulePolicySpec;
@@ -57,7 +56,7 @@ final class ClaimSchedulesTest {
   }
 
   private ScheduleSpec inEffect(ClaimScheduleStatus status) {
-    return new Schedules(site.backups()).get(status.schedule()).value().spec();
+    return site.backups().schedules().get(status.schedule()).value().spec();
   }
 
   private static String ready(ClaimScheduleStatus status) {
@@ -76,7 +75,7 @@ final class ClaimSchedulesTest {
     ClaimScheduleStatus refused = apply("nightly", "@daily", ModelSite.TARGET);
     assertThat(ready(refused)).isEqualTo("False");
     assertThat(refused.message()).contains("may not use target 'offsite'");
-    assertThat(new Schedules(site.backups()).list()).isEmpty();
+    assertThat(site.backups().schedules().list()).isEmpty();
 
     allow(List.of(ModelSite.TARGET), 5);
     assertThat(ready(settled("nightly"))).isEqualTo("True");
@@ -126,7 +125,7 @@ final class ClaimSchedulesTest {
     String managed = apply("recent", "@hourly", null).schedule();
     ScheduleSpec own =
         TestScheduleSpecs.of("@daily", "", "", ModelSite.NAMESPACE, "", List.of(), false, 1, false);
-    site.call(() -> new Schedules(site.backups()).put("recent-shop-12345678", own));
+    site.call(() -> site.backups().schedules().put("recent-shop-12345678", own));
     site.resources.served = false;
     site.restartController();
     timeline.run(Duration.ofMinutes(1));
@@ -138,8 +137,6 @@ final class ClaimSchedulesTest {
   }
 
   private List<String> names() {
-    return site.get(() -> new Schedules(site.backups()).list()).stream()
-        .map(Versioned::key)
-        .toList();
+    return site.get(() -> site.backups().schedules().list()).stream().map(Versioned::key).toList();
   }
 }

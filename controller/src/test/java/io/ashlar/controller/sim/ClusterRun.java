@@ -1,7 +1,6 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.controller.SimController;
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.ClusterStore;
@@ -72,9 +71,10 @@ final class ClusterRun {
     timeline.note("uninstalls", "");
     site.call(
         () ->
-            new Schedules(site.backups())
+            site.backups()
+                .schedules()
                 .list()
-                .forEach(it -> new Schedules(site.backups()).delete(it.key())));
+                .forEach(it -> site.backups().schedules().delete(it.key())));
     world.records().stream()
         .filter(it -> it.visible() && RestoreChanges.unfinished(it).isPresent())
         .forEach(it -> administrator.giveUp(it.id()));

@@ -1,6 +1,5 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -45,7 +44,7 @@ record CostEpisodes(ModelSite site, Timeline timeline) {
     String name = site.record(volume).spec().name();
     site.content(volume).quiet = true;
     long first = site.write(volume);
-    site.call(() -> new Schedules(site.backups()).put(name, everyMinuteIfChanged(name)));
+    site.call(() -> site.backups().schedules().put(name, everyMinuteIfChanged(name)));
     rest(volume);
     long second = site.write(volume);
     rest(volume);
@@ -60,7 +59,7 @@ record CostEpisodes(ModelSite site, Timeline timeline) {
         kept,
         first,
         second);
-    site.call(() -> new Schedules(site.backups()).delete(name));
+    site.call(() -> site.backups().schedules().delete(name));
     site.purge(volume);
   }
 

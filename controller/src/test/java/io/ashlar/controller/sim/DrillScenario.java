@@ -1,9 +1,6 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.controller.backup.BackupContext;
-import io.ashlar.controller.backup.Backups;
-import io.ashlar.controller.backup.Schedules;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.schedule.DrillState;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -79,7 +76,7 @@ final class DrillScenario {
 
     var _ = awaitDrill();
     timeline.note("schedules_deleted", "");
-    new Schedules(backups()).delete(NAME);
+    backups().schedules().delete(NAME);
     timeline.runUntilCalm();
     requireNoScratch();
     Violation.require(records().stream().noneMatch(BackupRecord::drilling), "a drill never ends");
@@ -100,7 +97,8 @@ final class DrillScenario {
       world.claims.add(new ModelClaim(world, "claim" + claim, sizeBytes, 1, "soft"));
       world.claims.getLast().wantsPod = true;
     }
-    new Targets(backups())
+    backups()
+        .targets()
         .put(
             NAME,
             new TargetSpec(
@@ -122,7 +120,8 @@ final class DrillScenario {
                 Optional.empty()));
     timeline.note("user_creates", world.claims.size());
     timeline.runUntilCalm();
-    new Schedules(backups())
+    backups()
+        .schedules()
         .put(
             NAME,
             new ScheduleSpec(
@@ -176,7 +175,7 @@ final class DrillScenario {
               it -> {
                 timeline.note("drilled_backups_deleted", it.id());
                 proofs.remove(it.volumeId());
-                new Backups(backups()).delete(it);
+                backups().backups().delete(it);
               });
       case 2 -> {
         timeline.note("target_outages", "");
@@ -283,7 +282,7 @@ final class DrillScenario {
     Set<String> earlier = Set.copyOf(seen.keySet());
     runFor(2 * every + 1, () -> false);
     timeline.runUntilCalm();
-    for (DrillState state : new Schedules(backups()).drills()) {
+    for (DrillState state : backups().schedules().drills()) {
       List<BackupRecord> backups =
           seen.values().stream()
               .filter(

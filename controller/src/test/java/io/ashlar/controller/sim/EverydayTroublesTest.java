@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.VolumeTiming;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.diagnosis.Diagnosis;
 import io.ashlar.controller.internal.diagnosis.DiagnosisService;
 import io.ashlar.controller.internal.status.Finding;
@@ -116,9 +115,9 @@ final class EverydayTroublesTest {
   void anEmptiedTargetNamesTheWayToStartOver() {
     var _ = site.backUp(volume);
     emptied = true;
-    site.call(() -> new Targets(site.backups()).sync(ModelSite.TARGET));
+    site.call(() -> site.backups().targets().sync(ModelSite.TARGET));
     site.await("an outage", () -> site.client().findingCodes().contains("BackupTargetUnavailable"));
-    assertThat(site.get(() -> new Targets(site.backups()).list()).getFirst().value().message())
+    assertThat(site.get(() -> site.backups().targets().list()).getFirst().value().message())
         .contains("backup target delete " + ModelSite.TARGET);
   }
 

@@ -2,7 +2,6 @@ package io.ashlar.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.status.Action;
 import io.ashlar.controller.internal.status.Finding;
 import io.ashlar.controller.internal.status.FindingCode;
@@ -133,9 +132,9 @@ final class EvidenceTest {
     for (ModelNode node : List.copyOf(world.nodes.values())) {
       timeline.note("node_outages", node);
       node.stop();
-      var _ = new Targets(site.backups()).sync(ModelSite.TARGET);
+      var _ = site.backups().targets().sync(ModelSite.TARGET);
       timeline.run(Duration.ofSeconds(2));
-      assertThat(new Targets(site.backups()).get(ModelSite.TARGET).value().available()).isTrue();
+      assertThat(site.backups().targets().get(ModelSite.TARGET).value().available()).isTrue();
       node.start();
       timeline.run(Duration.ofMinutes(1));
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.controller.backup.Restores;
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.reconcile.Cluster;
@@ -65,7 +64,7 @@ final class HoldsTest {
             Optional.of(drill),
             Optional.empty(),
             Optional.empty());
-    site.call(() -> new Schedules(site.backups()).put("nightly", spec));
+    site.call(() -> site.backups().schedules().put("nightly", spec));
   }
 
   private void passNights(int nights) {

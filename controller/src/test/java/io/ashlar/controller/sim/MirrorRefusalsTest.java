@@ -52,7 +52,7 @@ final class MirrorRefusalsTest {
             east.claims().values().stream().map(first::record).toList(),
             "",
             BackupRecord.Options.DEFAULT);
-    return first.get(() -> new Backups(first.backups()).create(request)).stream()
+    return first.get(() -> first.backups().backups().create(request)).stream()
         .map(it -> first.awaitBackup(it.id(), BackupRecord::good).id())
         .toList();
   }

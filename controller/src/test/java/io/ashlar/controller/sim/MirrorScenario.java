@@ -3,7 +3,6 @@ package io.ashlar.controller.sim;
 import static io.ashlar.controller.sim.MirrorSide.NAME;
 
 import io.ashlar.backup.Manifest;
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.mirror.MirrorStatus;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
@@ -102,7 +101,7 @@ final class MirrorScenario {
     for (MirrorSide side : List.of(primary, standby)) {
       side.stopApplication();
       side.request(it -> it.delete(NAME));
-      side.site.call(() -> new Schedules(side.site.backups()).delete(NAME));
+      side.site.call(() -> side.site.backups().schedules().delete(NAME));
     }
     timeline.run(Duration.ofMinutes(1));
     timeline.remove(second.world);

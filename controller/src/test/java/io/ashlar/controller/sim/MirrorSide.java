@@ -1,6 +1,5 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.mirror.MirrorStatus;
 import io.ashlar.controller.internal.mirror.Mirrors;
 import io.ashlar.controller.state.RecordCodec;
@@ -57,7 +56,7 @@ final class MirrorSide {
             group,
             6,
             suspend);
-    site.call(() -> new Schedules(site.backups()).put(NAME, spec));
+    site.call(() -> site.backups().schedules().put(NAME, spec));
   }
 
   void create(String role) {

@@ -1,6 +1,5 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
@@ -200,15 +199,14 @@ final class MixedScenario {
         east.get(
             () -> {
               List<BackupRecord> all =
-                  new Backups(east.backups())
-                      .list().stream()
-                          .filter(it -> it.good() && !it.manifest().schedule().isEmpty())
-                          .toList();
+                  east.backups().backups().list().stream()
+                      .filter(it -> it.good() && !it.manifest().schedule().isEmpty())
+                      .toList();
               return all.isEmpty() ? null : east.world.pick(all);
             });
     if (backup != null) {
       target.damaged.add(backup.id());
-      east.call(() -> new Backups(east.backups()).verify(backup));
+      east.call(() -> east.backups().backups().verify(backup));
       timeline.run(Duration.ofSeconds(30));
     }
   }

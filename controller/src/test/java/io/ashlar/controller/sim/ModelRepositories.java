@@ -7,7 +7,6 @@ import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.ManifestText;
 import io.ashlar.control.v1.ReadManifestRequest;
 import io.ashlar.control.v1.TargetAccess;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.model.NodeId;
@@ -84,7 +83,7 @@ final class ModelRepositories implements NodeChannels {
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
-    site.call(() -> new Targets(site.backups()).put(name, spec));
+    site.call(() -> site.backups().targets().put(name, spec));
   }
 
   void step() {

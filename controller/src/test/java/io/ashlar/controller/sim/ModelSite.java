@@ -4,7 +4,6 @@ import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.CsiBackups;
 import io.ashlar.controller.backup.Restores;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.restore.NamespacePlan;
@@ -137,7 +136,7 @@ final class ModelSite {
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
-    call(() -> new Targets(backups()).put(TARGET, spec));
+    call(() -> backups().targets().put(TARGET, spec));
   }
 
   String newName(String prefix) {
@@ -418,7 +417,8 @@ final class ModelSite {
     String name = newName("manual");
     String id =
         get(() ->
-                new Backups(backups())
+                backups()
+                    .backups()
                     .create(
                         new Backups.Request(
                             name,
@@ -434,15 +434,14 @@ final class ModelSite {
   BackupRecord awaitBackup(String id, Predicate<BackupRecord> wanted) {
     return get(
         () ->
-            new Backups(backups())
-                .list().stream()
-                    .filter(it -> it.id().equals(id))
-                    .filter(wanted)
-                    .findFirst()
-                    .orElseThrow(
-                        () ->
-                            new RefusedException(
-                                RefusedException.Kind.IN_PROGRESS, "backup %s is not ready", id)));
+            backups().backups().list().stream()
+                .filter(it -> it.id().equals(id))
+                .filter(wanted)
+                .findFirst()
+                .orElseThrow(
+                    () ->
+                        new RefusedException(
+                            RefusedException.Kind.IN_PROGRESS, "backup %s is not ready", id)));
   }
 
   void delete(VolumeId volume) {
@@ -469,10 +468,9 @@ final class ModelSite {
         () -> {
           call(
               () ->
-                  new Backups(backups())
-                      .list().stream()
-                          .filter(it -> it.phase() != BackupRecord.Phase.DELETING)
-                          .forEach(new Backups(backups())::delete));
+                  backups().backups().list().stream()
+                      .filter(it -> it.phase() != BackupRecord.Phase.DELETING)
+                      .forEach(backups().backups()::delete));
           return world.store.entries(ClusterStore.Collection.BACKUPS).isEmpty();
         });
   }

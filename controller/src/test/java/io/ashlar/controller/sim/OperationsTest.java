@@ -111,7 +111,8 @@ final class OperationsTest {
               .id();
       site.call(
           () ->
-              new Backups(site.backups())
+              site.backups()
+                  .backups()
                   .create(
                       new Backups.Request(
                           name,
@@ -141,7 +142,7 @@ final class OperationsTest {
       }
       timeline.runUntilCalm();
       assertThat(site.find(restored).isPresent()).isEqualTo(late);
-      assertThat(new Backups(site.backups()).list()).hasSize(late ? 2 : 1);
+      assertThat(site.backups().backups().list()).hasSize(late ? 2 : 1);
     }
   }
 
@@ -225,7 +226,8 @@ final class OperationsTest {
           case SNAPSHOT -> () -> site.client().snapshot(id, "new");
           case BACKUP ->
               () ->
-                  new Backups(site.backups())
+                  site.backups()
+                      .backups()
                       .create(
                           new Backups.Request(
                               "new",

@@ -3,7 +3,6 @@ package io.ashlar.controller.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.restore.NamespacePlan.Action;
 import io.ashlar.controller.internal.restore.NamespacePlan.Step;
 import io.ashlar.controller.state.VolumeRecord;
@@ -72,7 +71,8 @@ final class OperatorClaimsTest {
   private void passNightWithGroupBackup() {
     site.call(
         () ->
-            new Schedules(site.backups())
+            site.backups()
+                .schedules()
                 .put(
                     "nightly",
                     TestScheduleSpecs.of(

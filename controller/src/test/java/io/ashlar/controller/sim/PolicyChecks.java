@@ -1,6 +1,5 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
@@ -81,7 +80,7 @@ final class PolicyChecks {
             Optional.of(drill),
             Optional.empty(),
             Optional.empty());
-    site.call(() -> new Schedules(site.backups()).put(name, spec));
+    site.call(() -> site.backups().schedules().put(name, spec));
   }
 
   /** Adds or forgets the tier, and changes the drill. */

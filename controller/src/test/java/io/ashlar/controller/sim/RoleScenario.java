@@ -2,8 +2,6 @@ package io.ashlar.controller.sim;
 
 import static io.ashlar.controller.sim.MirrorSide.NAME;
 
-import io.ashlar.controller.backup.Schedules;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.state.backup.internal.MirrorRecord;
 import io.ashlar.controller.state.backup.internal.MirrorRecord.Phase;
 import io.ashlar.controller.state.backup.internal.MirrorSpec;
@@ -455,12 +453,12 @@ final class RoleScenario {
     for (MirrorSide side : List.of(east, west)) {
       side.stopApplication();
       side.request(it -> it.delete(NAME));
-      side.site.call(() -> new Schedules(side.site.backups()).delete(NAME));
+      side.site.call(() -> side.site.backups().schedules().delete(NAME));
     }
     timeline.run(Duration.ofSeconds(15));
     timeline.remove(west.site.world);
     west.powerOff();
-    east.site.call(() -> new Targets(east.site.backups()).sync(ModelSite.TARGET));
+    east.site.call(() -> east.site.backups().targets().sync(ModelSite.TARGET));
     timeline.run(Duration.ofSeconds(5));
   }
 }

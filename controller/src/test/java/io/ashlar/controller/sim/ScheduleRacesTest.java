@@ -2,7 +2,6 @@ package io.ashlar.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.state.backup.TestScheduleSpecs;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -31,7 +30,8 @@ final class ScheduleRacesTest {
     var _ = site.write(volume);
     site.call(
         () ->
-            new Schedules(site.backups())
+            site.backups()
+                .schedules()
                 .put("recent", CostEpisodes.everyMinuteIfChanged(volume.value())));
     while (ModelSite.snapshots(site.record(volume)).isEmpty()) {
       timeline.run(Duration.ofSeconds(1));
@@ -52,7 +52,8 @@ final class ScheduleRacesTest {
     ClaimLife claim = new ClaimLife("db", site, target, timeline);
     site.call(
         () ->
-            new Schedules(site.backups())
+            site.backups()
+                .schedules()
                 .put(
                     "nightly",
                     TestScheduleSpecs.of(

@@ -1,7 +1,6 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.controller.backup.BackupContext;
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.attachment.AttachRequest;
 import io.ashlar.controller.internal.comparison.ComparisonService;
@@ -185,7 +184,8 @@ public final class SimClient {
   }
 
   void schedule(String name, String cron, int keep) {
-    new Schedules(backups)
+    backups
+        .schedules()
         .put(
             name,
             new ScheduleSpec(

@@ -1,7 +1,6 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.backup.Manifest;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.sim.ModelRepositories.Bucket;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +69,7 @@ final class SiteTargets {
 
   private void delete(String name) {
     buckets.remove(name);
-    site.call(() -> new Targets(site.backups()).delete(name));
+    site.call(() -> site.backups().targets().delete(name));
     awaitListings();
   }
 

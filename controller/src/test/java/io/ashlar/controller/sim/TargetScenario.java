@@ -1,9 +1,7 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.backup.Manifest;
-import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.sim.ModelRepositories.Bucket;
@@ -105,7 +103,7 @@ final class TargetScenario {
     }
     passRun();
     standby.ifPresent(this::promote);
-    site.call(() -> new Schedules(site.backups()).delete("regular"));
+    site.call(() -> site.backups().schedules().delete("regular"));
     targets.deleteAll();
   }
 
@@ -138,7 +136,7 @@ final class TargetScenario {
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
-    site.call(() -> new Schedules(site.backups()).put("regular", spec));
+    site.call(() -> site.backups().schedules().put("regular", spec));
   }
 
   private void write() {
@@ -234,10 +232,10 @@ final class TargetScenario {
     }
     timeline.note("damaged_backups", backup.id());
     home().damaged.add(backup.id());
-    site.call(() -> new Backups(site.backups()).verify(backup));
+    site.call(() -> site.backups().backups().verify(backup));
     var _ = site.awaitBackup(backup.id(), BackupRecord::damaged);
     recreate();
-    site.call(() -> new Backups(site.backups()).delete(backup));
+    site.call(() -> site.backups().backups().delete(backup));
     site.await("a deletion", () -> !home().manifests.containsKey(backup.id()));
     targets.awaitListings();
   }

@@ -5,7 +5,6 @@ import io.ashlar.controller.access.Caller;
 import io.ashlar.controller.access.Role;
 import io.ashlar.controller.access.internal.ClaimRights;
 import io.ashlar.controller.api.internal.http.Resource;
-import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.restore.TrashService;
@@ -121,7 +120,7 @@ public final class Scope {
             api.cluster().volumes().cached().values().stream()
                 .flatMap(it -> namespaceOf(it).stream()),
             api.backups().stream()
-                .flatMap(it -> new Backups(it).list().stream())
+                .flatMap(it -> it.backups().list().stream())
                 .map(Scope::namespaceOf))
         .distinct()
         .filter(it -> !it.isEmpty() && caller.claims().mayView(it))
@@ -229,7 +228,7 @@ public final class Scope {
 
   /** By id or name. */
   public BackupRecord backup(String reference) {
-    BackupRecord backup = new Backups(api.backups().orElseThrow()).get(reference, this::sees);
+    BackupRecord backup = api.backups().orElseThrow().backups().get(reference, this::sees);
     if (isTenant()) {
       requireRight(namespaceOf(backup));
     }

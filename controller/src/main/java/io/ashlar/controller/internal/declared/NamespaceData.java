@@ -1,7 +1,6 @@
 package io.ashlar.controller.internal.declared;
 
 import io.ashlar.controller.backup.BackupContext;
-import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.internal.declared.Receipt.Progress;
 import io.ashlar.controller.internal.declared.Receipt.State;
 import io.ashlar.controller.internal.operation.Operation;
@@ -82,7 +81,8 @@ record NamespaceData(String namespace, BackupContext backups, Claims bindings) {
 
   BackupRecord backup(String reference) {
     Ownership ownership = backups.ownership();
-    return new Backups(backups)
+    return backups
+        .backups()
         .get(
             reference,
             it -> it.manifest().volume().namespace().equals(namespace) && ownership.owns(it));

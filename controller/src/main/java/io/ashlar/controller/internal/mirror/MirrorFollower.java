@@ -130,7 +130,7 @@ public record MirrorFollower(
   private RefusedException aheadOf(Group group, List<VolumeRecord> past) {
     boolean rewound =
         past.stream()
-            .flatMap(it -> catalog.standby(it).stream())
+            .flatMap(it -> Standby.of(catalog, it).stream())
             .anyMatch(Standby::holdsDiscardedData);
     return new RefusedException(
         Kind.WRONG_STATE,
@@ -183,7 +183,7 @@ public record MirrorFollower(
 
   private boolean leadsTo(VolumeRecord standby, BackupRecord backup) {
     Restore restore = switchovers.following(standby);
-    String followed = catalog.following(standby, restore).followed();
+    String followed = Standby.of(catalog, standby, restore).followed();
     return List.of(followed, restore.source().volume()).contains(backup.volumeId())
         || restore.source().id().equals(backup.id())
         || catalog.ofVolume(followed).stream()
@@ -218,7 +218,8 @@ public record MirrorFollower(
 
   private void requireProgress(Group group, MirrorVolumes volumes) {
     for (Member member : group.members()) {
-      Optional<Standby> standby = volumes.find(member.volume()).flatMap(catalog::standby);
+      Optional<Standby> standby =
+          volumes.find(member.volume()).flatMap(it -> Standby.of(catalog, it));
       // One that is ahead of the group, with discarded data, returns to the group at a failover.
       if (standby.isEmpty() || standby.get().holdsDiscardedData()) {
         continue;

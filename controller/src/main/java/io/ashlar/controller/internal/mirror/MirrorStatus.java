@@ -51,7 +51,7 @@ public record MirrorStatus(
     Optional<Duration> lag = held.map(it -> Duration.ofMillis(Math.max(0, now - it.millis())));
     Duration overdue =
         held.flatMap(it -> volumes.find(it.members().getFirst().volume()))
-            .flatMap(catalog::standby)
+            .flatMap(it -> Standby.of(catalog, it))
             .flatMap(standby -> lag.map(it -> it.minus(standby.ageMax())))
             .filter(Duration::isPositive)
             .orElse(Duration.ZERO);

@@ -161,7 +161,7 @@ record Cancellation(
   }
 
   private Backups backups() {
-    return new Backups(context.orElseThrow());
+    return context.orElseThrow().backups();
   }
 
   /** A final backup is a step of its volume's demotion. */

@@ -2,7 +2,6 @@ package io.ashlar.controller.internal.operation;
 
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.controller.backup.BackupContext;
-import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.internal.health.Availability;
 import io.ashlar.controller.internal.operation.Operation.Kind;
@@ -58,7 +57,7 @@ public record OperationService(
             .filter(it -> sees(visible, it))
             .flatMap(recorded(visible)::of),
         backups.stream()
-            .flatMap(it -> new Backups(it).list().stream())
+            .flatMap(it -> it.backups().list().stream())
             .filter(visible.backup)
             .flatMap(RecordedOperations::ofBackup));
   }

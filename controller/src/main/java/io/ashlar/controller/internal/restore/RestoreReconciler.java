@@ -13,6 +13,7 @@ import io.ashlar.controller.internal.repository.TargetCredentials;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.schedule.Drills;
 import io.ashlar.controller.internal.standby.MirrorHolds;
+import io.ashlar.controller.internal.standby.Standby;
 import io.ashlar.controller.internal.standby.SwitchoverSteps;
 import io.ashlar.controller.internal.standby.Switchovers;
 import io.ashlar.controller.internal.volume.SizeRange;
@@ -279,7 +280,7 @@ public record RestoreReconciler(
         return volume;
       }
       targets.requireAvailable(restore.source().target());
-      Optional<String> replaced = catalog.following(volume, restore).sourceReplaced();
+      Optional<String> replaced = Standby.of(catalog, volume, restore).sourceReplaced();
       if (replaced.isPresent()) {
         throw new RefusedException(
             Kind.WRONG_STATE, "%s, or promote the older data with --now", replaced.get());

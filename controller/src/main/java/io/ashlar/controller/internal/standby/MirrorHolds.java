@@ -27,7 +27,7 @@ public record MirrorHolds(Catalog catalog, Histories histories) {
   /** The backup that a standby applies next. Those of a mirror advance one group at a time. */
   public Optional<BackupRecord> next(VolumeRecord volume) {
     Restore restore = RestoreChanges.of(volume);
-    Standby standby = catalog.following(volume, restore);
+    Standby standby = Standby.of(catalog, volume, restore);
     Optional<MirrorRecord> mirror =
         catalog.mirrors.cached().values().stream()
             .filter(it -> it.membersOn(volume.id()).findAny().isPresent())

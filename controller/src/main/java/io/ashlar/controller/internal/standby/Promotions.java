@@ -55,7 +55,7 @@ public record Promotions(
   /** Without the target. Says so if the catalog knows that this leaves data behind. */
   public VolumeRecord now(VolumeRecord volume) {
     finalBackups.tryWithdraw(volume);
-    Optional<String> loss = catalog.standby(volume).flatMap(Standby::loss);
+    Optional<String> loss = Standby.of(catalog, volume).flatMap(Standby::loss);
     VolumeRecord promoted = restores.update(volume, stored -> remarked(promoted(stored), loss));
     loss.ifPresent(
         it -> events.volume(volume.id(), Events.warning("BackupSkipped", "Promoted, but %s", it)));

@@ -2,10 +2,14 @@ package io.ashlar.controller.internal.standby;
 
 import io.ashlar.backup.internal.history.HistoryNotes;
 import io.ashlar.backup.internal.history.Reversion;
+import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.Cron;
 import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -198,6 +202,24 @@ public record Standby(
                     .plusSeconds(target.map(it -> it.spec().pollSeconds()).orElse(0))
                     .plus(SLACK))
         .orElse(DEFAULT_AGE_MAX);
+  }
+
+  /** A standby in this state, beside the backups that it follows, from the caches. */
+  public static Standby of(Catalog catalog, VolumeRecord volume, Restore standby) {
+    Restore.Source source = standby.source();
+    return new Standby(
+        standby,
+        catalog.targets.cached().get(source.target()).map(Versioned::value),
+        catalog.ofVolume(source.volume(), source.target()).toList(),
+        catalog::isUsable,
+        Successor.of(catalog, volume, source));
+  }
+
+  /** Empty unless the volume is a standby. */
+  public static Optional<Standby> of(Catalog catalog, VolumeRecord volume) {
+    return RestoreChanges.active(volume)
+        .filter(it -> it.follows() && volume.visible())
+        .map(it -> of(catalog, volume, it));
   }
 
   /** For {@link io.ashlar.backup.Manifest#intervalSeconds}. */

@@ -262,7 +262,7 @@ public record Switchovers(
         .applied()
         .filter(_ -> restore.applying().isEmpty() && (restore.follows() || restore.demoted()))
         .flatMap(it -> successor(volume, it.backup()))
-        .filter(_ -> restore.demoted() || catalog.following(volume, restore).next().isEmpty())
+        .filter(_ -> restore.demoted() || Standby.of(catalog, volume, restore).next().isEmpty())
         .map(it -> restore.holdingAsOf(it).in(restore.demoted() ? Phase.STANDBY : restore.phase()))
         .orElse(restore);
   }
@@ -356,7 +356,7 @@ public record Switchovers(
             it -> {
               Restore restore = following(it);
               return restore.follows()
-                  ? catalog.following(it, restore).followed().equals(backup.volumeId())
+                  ? Standby.of(catalog, it, restore).followed().equals(backup.volumeId())
                   : restore.phase() == Phase.DONE
                       && holds(it, backup)
                       && catalog.baselinesOf(backup.id()).stream()
@@ -381,7 +381,7 @@ public record Switchovers(
     BackupRecord last =
         catalog
             .newest(
-                catalog.following(standby, restore).followed(),
+                Standby.of(catalog, standby, restore).followed(),
                 restore.source().target(),
                 it -> it.phase() == BackupRecord.Phase.READY)
             .filter(BackupRecord::isFinal)
@@ -402,7 +402,7 @@ public record Switchovers(
     }
     boolean followsAnother =
         last.volumeId().equals(restore.source().volume())
-            && catalog.following(standby, restore).isDiscarded(last.snapshot());
+            && Standby.of(catalog, standby, restore).isDiscarded(last.snapshot());
     if (followsAnother || successor(standby, last.id()).isPresent()) {
       throw new RefusedException(
           Kind.WRONG_STATE,

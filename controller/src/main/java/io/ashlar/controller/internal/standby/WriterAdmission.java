@@ -59,7 +59,7 @@ public record WriterAdmission(Catalog catalog, Histories histories) {
   /** For a standby that has applied all that it can. */
   void requireNewest(VolumeRecord volume) {
     Restore restore = RestoreChanges.of(volume);
-    Standby standby = catalog.following(volume, restore);
+    Standby standby = Standby.of(catalog, volume, restore);
     try {
       Optional<String> loss = standby.loss();
       if (loss.isPresent()) {

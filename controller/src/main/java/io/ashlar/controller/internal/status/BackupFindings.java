@@ -1,9 +1,7 @@
 package io.ashlar.controller.internal.status;
 
 import io.ashlar.controller.backup.BackupContext;
-import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.schedule.DrillState;
 import io.ashlar.controller.internal.standby.Standby;
@@ -32,16 +30,16 @@ final class BackupFindings {
     if (!context.catalog().isLoaded()) {
       return List.of();
     }
-    List<BackupRecord> backups = new Backups(context).list();
-    List<DrillState> drills = new Schedules(context).drills();
+    List<BackupRecord> backups = context.backups().list();
+    List<DrillState> drills = context.schedules().drills();
     BackupRemedies remedies = new BackupRemedies(context.catalog(), volumes);
     Stream<Finding> own =
         Stream.of(
-                unavailable(new Targets(context)),
-                losingObjects(new Targets(context)),
-                expiring(new Targets(context)),
+                unavailable(context.targets()),
+                losingObjects(context.targets()),
+                expiring(context.targets()),
                 count(
-                    new Schedules(context).list(),
+                    context.schedules().list(),
                     it -> !it.value().message().isEmpty(),
                     FindingCode.SCHEDULE_FAILED,
                     "Schedules whose last run had a problem",
@@ -214,9 +212,7 @@ final class BackupFindings {
     SortedMap<Finding.Subject, String> found =
         new TreeMap<>(Comparator.comparing(Finding.Subject::name));
     for (VolumeRecord volume : volumes) {
-      context
-          .catalog()
-          .standby(volume)
+      Standby.of(context.catalog(), volume)
           .flatMap(problem)
           .ifPresent(
               it -> found.put(new Finding.Subject(volume.id().value(), volume.spec().name()), it));
@@ -264,12 +260,11 @@ final class BackupFindings {
 
   /** When the volume that has gone longest without one last passed a drill; null if none has. */
   static String oldestProof(BackupContext context) {
-    return new Schedules(context)
-        .drills().stream()
-            .flatMap(it -> it.provenMillis().stream())
-            .min(Long::compare)
-            .map(it -> Instant.ofEpochMilli(it).truncatedTo(ChronoUnit.SECONDS).toString())
-            .orElse(null);
+    return context.schedules().drills().stream()
+        .flatMap(it -> it.provenMillis().stream())
+        .min(Long::compare)
+        .map(it -> Instant.ofEpochMilli(it).truncatedTo(ChronoUnit.SECONDS).toString())
+        .orElse(null);
   }
 
   private static Optional<Finding> named(

@@ -1,9 +1,6 @@
 package io.ashlar.controller.internal.status;
 
 import io.ashlar.controller.backup.BackupContext;
-import io.ashlar.controller.backup.Backups;
-import io.ashlar.controller.backup.Schedules;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.schedule.DrillState;
 import io.ashlar.controller.internal.volume.AutoReplicas;
 import io.ashlar.controller.internal.volume.TrashPolicy;
@@ -45,18 +42,18 @@ public record ChecklistService(
   public Checklist check() {
     Map<String, List<BackupRecord>> good =
         backups.stream()
-            .flatMap(it -> new Backups(it).list().stream())
+            .flatMap(it -> it.backups().list().stream())
             .filter(BackupRecord::good)
             .collect(Collectors.groupingBy(BackupRecord::volumeId));
     Set<String> available = new HashSet<>();
     SortedMap<String, Boolean> suspended = new TreeMap<>();
     if (backups.isPresent()) {
-      for (Versioned<TargetRecord> target : new Targets(backups.get()).list()) {
+      for (Versioned<TargetRecord> target : backups.get().targets().list()) {
         if (target.value().available()) {
           available.add(target.key());
         }
       }
-      for (Versioned<ScheduleRecord> schedule : new Schedules(backups.get()).list()) {
+      for (Versioned<ScheduleRecord> schedule : backups.get().schedules().list()) {
         if (!schedule.value().spec().target().isEmpty()) {
           suspended.put(schedule.key(), schedule.value().spec().suspend());
         }

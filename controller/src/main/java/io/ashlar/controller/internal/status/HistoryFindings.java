@@ -1,7 +1,6 @@
 package io.ashlar.controller.internal.status;
 
 import io.ashlar.controller.backup.BackupContext;
-import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.internal.history.Branch;
 import io.ashlar.controller.internal.history.DeletionGate;
 import io.ashlar.controller.internal.history.Forks;
@@ -33,7 +32,7 @@ record HistoryFindings(
 
   List<Finding> all() {
     List<Versioned<ScheduleRecord>> schedules =
-        context.catalog().isLoaded() ? new Schedules(context).list() : List.of();
+        context.catalog().isLoaded() ? context.schedules().list() : List.of();
     List<Finding> all = new ArrayList<>(ofVolumes());
     schedules.forEach(it -> reduced(it).ifPresent(all::add));
     DeletionGate.pauseReason(cluster)
@@ -176,7 +175,7 @@ record HistoryFindings(
   }
 
   private Optional<Finding> reduced(Versioned<ScheduleRecord> schedule) {
-    int count = new Schedules(context).expiring(schedule).size();
+    int count = context.schedules().expiring(schedule).size();
     long now = cluster.platform().epochMillis();
     return schedule
         .value()

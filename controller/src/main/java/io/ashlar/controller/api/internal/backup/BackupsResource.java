@@ -12,7 +12,6 @@ import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.api.internal.volume.VolumeRequests;
 import io.ashlar.controller.backup.Backups;
-import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.request.Page;
@@ -121,7 +120,7 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
     require(wanted.volumes() != null && !wanted.volumes().contains(null), "volumes are required");
     List<VolumeRecord> volumes =
         wanted.volumes().stream().map(api.lookup()::require).map(Versioned::value).toList();
-    new Targets(backups.context()).requireAvailable(wanted.target());
+    backups.targets().requireAvailable(wanted.target());
     List<BackupRecord> created =
         backups.create(
             new Backups.Request(

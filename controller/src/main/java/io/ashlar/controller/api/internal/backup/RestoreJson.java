@@ -27,7 +27,7 @@ record RestoreJson(
     String message) {
   /** With its progress, and what keeps a standby from following its source. */
   static RestoreJson of(VolumeRecord volume, Restores restores) {
-    return of(volume, restores.progress(volume), restores.context().catalog().standby(volume));
+    return of(volume, restores.progress(volume), Standby.of(restores.context().catalog(), volume));
   }
 
   static RestoreJson of(VolumeRecord volume, JobStatus progress) {
