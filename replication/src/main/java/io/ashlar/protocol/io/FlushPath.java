@@ -1,5 +1,6 @@
 package io.ashlar.protocol.io;
 
+import static io.ashlar.model.Invariants.check;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
@@ -120,6 +121,7 @@ public final class FlushPath {
     commits.clear();
     for (Commit commit : undecided) {
       if (isCovered(commit, false) && context.policy().mayAcknowledge() && knowsAllWrites()) {
+        check(context.sets().requiredMask() != 0, "acknowledging a flush without replicas");
         noteFlushed(commit.version);
         commit.done.done(Status.OK);
       } else if (!current.isEmpty() || (!isCovered(commit, false) && isCovered(commit, true))) {
@@ -192,6 +194,8 @@ public final class FlushPath {
     boolean allowed =
         context.policy().mayAcknowledge() || current.stream().noneMatch(Waiter::clientVisible);
     if (syncedByAll() && allowed) {
+      check((context.sets().inSyncMask() & ~syncedMask) == 0, "acknowledging a flush that an in-sync replica has not synced");
+ check(roundVersion <= writes.lastVersion(), "a flush covers a version that was not issued");
       noteFlushed(roundVersion);
       finish(Status.OK);
     }

@@ -1,5 +1,6 @@
 package io.ashlar.protocol.io;
 
+import static io.ashlar.model.Invariants.check;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.model.Version;
 import io.ashlar.protocol.peer.MemberLink;
@@ -270,6 +271,7 @@ public final class WritePipeline {
 
   private void issue(WriteOp op) {
     long first = sequence.take(context.epoch(), op.versions());
+    check(first > lastVersion, "a version is issued twice");
     op.issue(first, codec.encoder(), context.now());
     issuedWrites++;
     lastVersion = op.lastVersion();
@@ -373,6 +375,7 @@ public final class WritePipeline {
     while (head != null && head.acknowledged() && applied(head)) {
       inFlight.poll();
       inFlightVersions -= head.versions();
+      check(head.lastVersion() >= watermark, "the watermark would fall");
       watermark = head.lastVersion();
       head.release();
       head = inFlight.peek();
@@ -390,6 +393,7 @@ public final class WritePipeline {
       return;
     }
     if (context.policy().mayAcknowledge() && !context.policy().holdsAcks()) {
+      requireSafe(op);
       op.acknowledge();
       lastAcknowledged = Math.max(lastAcknowledged, op.lastVersion());
       locks.release(op);
@@ -400,6 +404,14 @@ public final class WritePipeline {
     } else {
       recheckDue = true;
     }
+  }
+
+  /** Restates I3 by the record's in-sync set, not by the required set that decided. */
+  private void requireSafe(WriteOp op) {
+    check(op.issued() && op.lastVersion() <= lastVersion, "acknowledging a write that was not issued");
+    check(Version.epoch(op.version()) <= context.epoch(), "acknowledging a write of a later epoch");
+    check((context.sets().inSyncMask() & ~op.appliedMask) == 0, "acknowledging a write that an in-sync replica lacks");
+    check(Long.bitCount(op.appliedMask) >= context.record().current().copiesToWrite(), "acknowledging a write with too few copies");
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ashlar.protocol.replica;
 
+import static io.ashlar.model.Invariants.check;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.store.ReplicaStore;
 import java.util.function.UnaryOperator;
@@ -43,7 +44,12 @@ public final class MetaWriter {
 
   /** Like {@link #change}, but reports the result. */
   void persist(UnaryOperator<ReplicaMeta> step, ReplicaStore.Callback done) {
-    latest = step.apply(latest);
+    ReplicaMeta next = step.apply(latest);
+    check(next.promise().epoch() >= latest.promise().epoch(), "a promise would be withdrawn");
+    check(next.promise().view().lineage() == latest.promise().view().lineage(), "a promise is of another record");
+    check(next.sizeBytes() >= latest.sizeBytes(), "a replica would shrink");
+    check(next.incarnation() == latest.incarnation(), "a replica would change its identity");
+    latest = next;
     store.persistMeta(latest, done);
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.protocol.resync;
 
+import io.ashlar.model.internal.ChangedExtents;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.model.Blocks;
@@ -246,6 +247,8 @@ public final class ResyncSession {
 
   private void drain() {
     if (writes.appliedBy(context.sets().requiredMask(), Long.MAX_VALUE)) {
+      check(sweep.last().cursor() == ChangedExtents.END, "a target joins before its sweep has ended");
+      check(writes.appliedBy(context.sets().inSyncMask(), Long.MAX_VALUE), "a target joins while writes are in flight");
       drained = writes.lastVersion();
       transitionTo(ResyncState.PREPARING);
       prepare();

@@ -1,5 +1,6 @@
 package io.ashlar.store.checkpoint;
 
+import static io.ashlar.model.Invariants.check;
 import static io.ashlar.store.format.Format.PAGE_BYTES;
 
 import io.ashlar.block.Payload;
@@ -201,6 +202,7 @@ public final class Checkpointer {
   }
 
   private void freeze() {
+    check(host.quiet(), "a checkpoint freezes the state while a batch is in flight");
     state = State.INDEX;
     if (!host.reclaiming()) {
       segments.releaseLeakedSpace(lastLsn);
@@ -258,6 +260,7 @@ public final class Checkpointer {
   }
 
   private void recordWritten(List<CheckpointPiece> pieces) {
+    requireConsistent(pieces);
     state = State.COMMITTING;
     pieces.forEach(piece -> segments.addCheckpointPiece(piece.pageNumber(), unitsOf(piece)));
     Superblock next =
@@ -265,6 +268,22 @@ public final class Checkpointer {
             .withSegmentCount(table.states().length)
             .withCheckpoint(new Superblock.Checkpoint(record.lsn(), List.copyOf(pieces)));
     sync(() -> write(next, aIsOlder, () -> write(next, !aIsOlder, () -> durable(next))));
+  }
+
+  /** Stops the daemon while the previous checkpoint is still the one that recovery uses. */
+  private void requireConsistent(List<CheckpointPiece> pieces) {
+    check(state == State.RECORD, "a checkpoint commits in state %s", state);
+    check(record.lsn() >= lastLsn, "checkpoint %s is older than %s", record.lsn(), lastLsn);
+    check(table.states().length >= superblock.segmentCount(), "a checkpoint would shrink the disk");
+    for (CheckpointPiece piece : pieces) {
+      int segment = segments.segmentOf(piece.pageNumber());
+      check(!empty.contains(segment), "the checkpoint lies in segment %s, which it frees", segment);
+    }
+    for (int segment : empty) {
+      // The children of a lost index page stay counted until their segment is cleaned.
+      check(live[segment] == 0 || segments.indexPagesLost(), "the checkpoint frees segment %s, which it needs", segment);
+      check(segments.state(segment) == Segments.State.CLOSED, "the checkpoint frees segment %s, which is in use", segment);
+    }
   }
 
   private void sync(Runnable then) {
