@@ -42,6 +42,8 @@
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.21.Final</netty.version>
     <guava.version>33.8.0-jre</guava.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jna.version>5.19.1</jna.version>
     <!-- Metric names are a released interface. Checks: monitoring, compatibility. -->
     <micrometer.version>1.18.1</micrometer.version>
@@ -201,6 +203,16 @@
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hdrhistogram</groupId>
+        <artifactId>HdrHistogram</artifactId>
+        <version>${hdrhistogram.version}</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>

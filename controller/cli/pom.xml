@@ -16,6 +16,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>replication</artifactId>
     </dependency>

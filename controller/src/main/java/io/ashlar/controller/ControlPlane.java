@@ -371,7 +371,7 @@ final class ControlPlane {
         TrustedTime.STEP_INTERVAL,
         "trusted-time",
         () -> {
-          if (cluster.nodes().haveSpoken()) {
+          if (cluster.nodes().hasFirstHeartbeats()) {
             trustedTime.step();
           }
         });
@@ -425,8 +425,8 @@ final class ControlPlane {
   }
 
   private BackupLoops startBackups(Optional<Claims> claims) {
-    BackupLoops loops = parts.add(new BackupLoops(backups, leader::leads));
     Periodic periodic = parts.add(new Periodic(platform));
+    BackupLoops loops = new BackupLoops(backups, leader::leads, periodic);
     periodic.every(
         TICK,
         "backup-caches",

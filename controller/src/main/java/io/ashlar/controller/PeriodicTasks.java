@@ -116,10 +116,8 @@ final class PeriodicTasks {
     periodic.every(TICK, "flush-reports", new FlushRecorder(cluster, clock)::step);
     periodic.every(TICK, "space-ledger", cluster.space()::trim);
     periodic.every(TICK.dividedBy(2), "trash-requests", new TrashReclaimer(cluster, events)::step);
-    ReconcileLoop surveys =
-        new ReconcileLoop("replica-survey", new ReplicaSurvey(cluster)::step, cluster.platform());
+    ReconcileLoop surveys = periodic.loop("replica-survey", new ReplicaSurvey(cluster)::step);
     cluster.nodes().observations().onDue(node -> surveys.kick(node.value()));
-    periodic.onClose(surveys::close);
     periodic.every(TICK, "rollout-gate", rollouts::step);
     periodic.every(TICK.multipliedBy(5), "unguarded-nodes", unguarded::step);
     periodic.every(TICK.multipliedBy(10), "file-systems", fileSystems::step);
@@ -163,11 +161,9 @@ final class PeriodicTasks {
 
   private void leadRewindsAndRepairs(Periodic term) {
     RewindReconciler rewinds = new RewindReconciler(cluster, claimObjects, events);
-    ReconcileLoop loop = new ReconcileLoop("rewind", rewinds::step, cluster.platform());
-    term.onClose(loop::close);
+    ReconcileLoop loop = term.loop("rewind", rewinds::step);
     RepairReconciler repairs = new RepairReconciler(cluster, this::stageSecrets);
-    ReconcileLoop repairLoop = new ReconcileLoop("repair", repairs::step, cluster.platform());
-    term.onClose(repairLoop::close);
+    ReconcileLoop repairLoop = term.loop("repair", repairs::step);
     term.every(
         TICK,
         "rewinds",
@@ -179,8 +175,7 @@ final class PeriodicTasks {
 
   private void leadReplacements(Periodic term, ClaimObjects claims) {
     ReplaceReconciler replacements = new ReplaceReconciler(cluster, claims, keepDeleted, events);
-    ReconcileLoop loop = new ReconcileLoop("replace", replacements::step, cluster.platform());
-    term.onClose(loop::close);
+    ReconcileLoop loop = term.loop("replace", replacements::step);
     term.every(TICK, "replacements", () -> replacements.active().forEach(loop::kick));
   }
 
@@ -191,8 +186,7 @@ final class PeriodicTasks {
   private void leadShares(Periodic term) {
     ShareReconciler shares =
         new ShareReconciler(cluster, new ServerLoss(cluster), this::stageSecrets, events, clock);
-    ReconcileLoop loop = new ReconcileLoop("share", shares::step, cluster.platform());
-    term.onClose(loop::close);
+    ReconcileLoop loop = term.loop("share", shares::step);
     term.every(TICK.dividedBy(2), "shares", () -> shares.active().forEach(loop::kick));
   }
 

@@ -7,6 +7,7 @@ import static io.ashlar.controller.csi.CsiRequests.volumeNamed;
 import static io.ashlar.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.control.v1.GetVolumeRequest;
 import io.ashlar.control.v1.Snapshot;
@@ -114,6 +115,18 @@ final class ClonesTest {
 
     var _ = create(clone("copy"));
     assertThat(lastSnapshot()).isGreaterThan(before);
+  }
+
+  @Test
+  void aSourceInTheTrashGivesUpItsNameOnceItsClonesHaveTheirData() throws Exception {
+    cluster.enableTrash();
+    var _ = create(clone("copy"));
+    var _ = cluster.csi().deleteVolume(delete(id));
+    assertThatThrownBy(() -> create(volumeNamed("pvc")))
+        .hasMessageContainingAll("ABORTED", "still copying data");
+
+    cluster.nodes().forEach(FakeNode::takenOver);
+    await(() -> catchThrowable(() -> create(volumeNamed("pvc"))) == null);
   }
 
   @Test

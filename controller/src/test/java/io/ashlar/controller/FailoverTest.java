@@ -38,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Attachments, coordinators and fences, with the nodes playing coordinator through control/v1. */
 final class FailoverTest {
@@ -481,8 +483,12 @@ final class FailoverTest {
   }
 
   /** Nobody can promise the fence, and the record would stay for ever. */
-  @Test
-  void aVolumeWhoseOnlyCopyDiedWithItsNodeCanBeDeleted() throws InterruptedException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aVolumeWhoseOnlyCopyDiedWithItsNodeCanBeDeleted(boolean trash) throws Exception {
+    if (trash) {
+      cluster.enableTrash();
+    }
     id =
         cluster
             .csi()
@@ -503,6 +509,9 @@ final class FailoverTest {
     cluster.csi().deleteVolume(delete(id));
     cluster.csi().controllerUnpublishVolume(unpublish(id, node));
     assertThat(holder.replicas()).as("until it is back").isNotEmpty();
+    if (trash) {
+      return;
+    }
     holder.cut(false);
     await(() -> holder.replicas().values().stream().noneMatch(it -> it.getVolumeId().equals(id)));
   }

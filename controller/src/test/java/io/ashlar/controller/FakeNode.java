@@ -232,7 +232,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
             : call -> {};
   }
 
-  private void register() {
+  void register() {
     RegisterRequest request =
         RegisterRequest.newBuilder()
             .putAllTopology(labels)

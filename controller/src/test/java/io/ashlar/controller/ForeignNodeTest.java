@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.RegisterRequest;
+import io.ashlar.model.FeatureLevel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -50,6 +51,7 @@ final class ForeignNodeTest {
             .setAgentAddress("127.0.0.1:1")
             .setReplicationAddress("127.0.0.1:1")
             .setClusterId(known)
+            .setFeatureLevel(FeatureLevel.SUPPORTED)
             .build();
     return NodesGrpc.newBlockingStub(channel)
         .withDeadlineAfter(10, TimeUnit.SECONDS)

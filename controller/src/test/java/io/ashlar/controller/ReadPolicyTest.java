@@ -1,7 +1,6 @@
 package io.ashlar.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.control.v1.GetVolumeRequest;
 import io.ashlar.control.v1.VolumeView;
@@ -20,7 +19,7 @@ final class ReadPolicyTest {
   }
 
   @Test
-  void bothArriveOnceTheUpgradeIsFinished(@TempDir Path folder) throws Exception {
+  void bothArriveWithTheRecord(@TempDir Path folder) throws Exception {
     try (TestCluster cluster = new TestCluster(folder, 3, Duration.ofSeconds(20))) {
       String id =
           cluster
@@ -30,15 +29,13 @@ final class ReadPolicyTest {
               .getVolumeId();
       var spread =
           CsiRequests.volumeNamed("spread").putParameters("ashlar.io/read-policy", "All").build();
-      assertThat(view(cluster, id).getReadPolicy()).isEmpty();
-      assertThatThrownBy(() -> cluster.csi().createVolume(spread))
-          .hasMessageContaining("feature level");
 
       for (int node = 1; node <= 3; node++) {
         cluster.node(node).labels.put(ReadRouting.ZONE_LABEL, "zone" + node);
-        cluster.node(node).enableMover();
+        cluster.node(node).register();
       }
-      Eventually.await(() -> view(cluster, id).getReadPolicy().equals("zone"));
+      Eventually.await(() -> view(cluster, id).getZonesCount() == 3);
+      assertThat(view(cluster, id).getReadPolicy()).isEqualTo("zone");
 
       assertThat(view(cluster, id).getZonesMap()).containsEntry("node-2", "zone2");
       assertThat(

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.controller.nodes.ClusterIdentity;
 import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.orchestrator.Machines;
-import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.embedded.EmbeddedStore;
 import io.ashlar.model.NodeId;
 import java.nio.file.Path;
@@ -44,14 +43,6 @@ final class StoredDefaultsTest {
     try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
       var _ = new ClusterIdentity(store, () -> 1);
       assertThat(computeOnly(StoredDefaults.open(store), KARPENTER)).isNull();
-    }
-  }
-
-  @Test
-  void aClusterThatIsHeldAtAReleasedLevelStoresNothingNew() {
-    try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
-      assertThat(computeOnly(StoredDefaults.open(store), KARPENTER)).isNull();
-      assertThat(store.get(Collection.CLUSTER, "defaults")).isEmpty();
     }
   }
 

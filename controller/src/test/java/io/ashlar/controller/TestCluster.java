@@ -20,6 +20,7 @@ import io.ashlar.csi.v1.GroupControllerGrpc;
 import io.ashlar.csi.v1.GroupControllerGrpc.GroupControllerBlockingStub;
 import io.ashlar.csi.v1.IdentityGrpc;
 import io.ashlar.csi.v1.IdentityGrpc.IdentityBlockingStub;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.testing.Eventually;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.grpc.ManagedChannel;
@@ -59,6 +60,7 @@ public final class TestCluster implements AutoCloseable {
   private final EventLoopGroup clientLoop =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private Optional<ApiServer.Remote> remoteApi;
+  private Optional<Duration> keepDeleted = Optional.of(Duration.ZERO);
   private Controller controller;
   private ManagedChannel channel;
 
@@ -177,9 +179,17 @@ public final class TestCluster implements AutoCloseable {
         SpacePolicy.DEFAULT,
         new ApiConfig(apiSocket(), remoteApi),
         Optional.empty(),
-        ControllerConfig.Automation.DEFAULT,
+        new ControllerConfig.Automation(
+            FeatureLevel.SUPPORTED, 0, true, Optional.empty(), true, Duration.ZERO, keepDeleted),
         new ControllerConfig.Integrations(
             CLUSTER_KEY.filter(_ -> onKubernetes), Optional.empty(), Optional.empty()));
+  }
+
+  /** Restarts the controller with the default trash. Until then, a deletion frees the replicas. */
+  public void enableTrash() throws IOException {
+    stopController();
+    keepDeleted = Optional.empty();
+    startController();
   }
 
   /** Starts one on what is in the folder; the nodes find it. */

@@ -24,8 +24,10 @@ import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Release;
 import io.ashlar.wire.Message.Renew;
 import io.ashlar.wire.Message.Seal;
+import io.ashlar.wire.internal.Comparison;
 import io.ashlar.wire.internal.FlushNotice;
 import io.ashlar.wire.internal.Probe;
+import io.ashlar.wire.internal.Reserve;
 import io.ashlar.wire.internal.Sweep;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -217,6 +219,16 @@ public final class ReplicaMachine {
           dispatch(session, request);
         }
       }
+      case Reserve reserve -> {
+        if (epochs.admit(session, reserve, reserve.epoch())) {
+          session.grantFromReserve(reserve);
+        }
+      }
+      case Comparison.Compare compare -> {
+        if (epochs.admit(session, compare, compare.epoch())) {
+          source.compare(session, compare);
+        }
+      }
       case Ordered request -> {
         if (epochs.admit(session, request)) {
           dispatch(session, request, now);
@@ -249,9 +261,8 @@ public final class ReplicaMachine {
       case Sweep.Advance advance -> resync.advance(session, advance);
       case Sweep.ListChanges list -> source.listChanges(session, list);
       case Sweep.Describe describe -> source.describe(session, describe);
-      case Sweep.Reserve reserve -> session.grantFromReserve(reserve);
+
       case Sweep.Locate locate -> source.locate(session, locate);
-      case Sweep.Compare compare -> source.compare(session, compare);
     }
   }
 

@@ -16,7 +16,7 @@ import io.ashlar.store.internal.SpaceUse;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Done;
 import io.ashlar.wire.Message.Outcome;
-import io.ashlar.wire.internal.Sweep;
+import io.ashlar.wire.internal.Reserve;
 import java.util.List;
 
 /**
@@ -124,7 +124,7 @@ public final class ReplicaSession {
    * Grants the credit for one write from the reserve of a full pool: for any overwrite, and for a
    * limited number of new blocks. The response carries the credit, whether or not it has grown.
    */
-  public void grantFromReserve(Sweep.Reserve request) {
+  public void grantFromReserve(Reserve request) {
     long end = Blocks.blocksIn(store.meta().sizeBytes());
     if (from == null || request.firstBlock() > end - request.blocks()) {
       done(request.request(), Outcome.OK, 0);

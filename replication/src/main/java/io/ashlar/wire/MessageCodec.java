@@ -1,7 +1,11 @@
 package io.ashlar.wire;
 
+import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
+import static io.ashlar.model.Invariants.require;
+
 import io.ashlar.block.Payload;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.wire.Message.Begun;
 import io.ashlar.wire.Message.Data;
 import io.ashlar.wire.Message.Done;
@@ -26,9 +30,11 @@ import io.ashlar.wire.Message.Welcome;
 import io.ashlar.wire.Message.Write;
 import io.ashlar.wire.Message.WriteMode;
 import io.ashlar.wire.Message.WriteRange;
+import io.ashlar.wire.internal.Comparison;
 import io.ashlar.wire.internal.FlushNotice;
 import io.ashlar.wire.internal.Forwarded;
 import io.ashlar.wire.internal.Probe;
+import io.ashlar.wire.internal.Reserve;
 import io.ashlar.wire.internal.Sweep;
 import java.nio.ByteBuffer;
 
@@ -96,6 +102,8 @@ public final class MessageCodec {
       case Ordered order -> order.epoch();
       case Sweep.Request sweep -> sweep.epoch();
       case FlushNotice notice -> notice.epoch();
+      case Reserve reserve -> reserve.epoch();
+      case Comparison.Compare compare -> compare.epoch();
       case Seal seal -> seal.epoch();
       case Sealed sealed -> sealed.epoch();
       case Pending pending -> pending.epoch();
@@ -160,6 +168,14 @@ public final class MessageCodec {
         to.i64(m.version()).i64(m.sizeBytes());
         yield Command.FLUSH_NOTICE;
       }
+      case Reserve m -> {
+        to.i64(m.firstBlock()).i32(m.blocks()).i64(m.spent());
+        if (m.resumed()) {
+          to.u8(1);
+        }
+        yield Command.RESERVE;
+      }
+      case Comparison m -> ComparisonCodec.write(m, to);
       case Sweep m -> SweepCodec.write(m, to);
       case Forwarded m -> ForwardedCodec.write(m, to);
       default -> throw new IllegalArgumentException("no command for " + message.getClass());
@@ -293,11 +309,11 @@ public final class MessageCodec {
           DESCRIBE,
           DESCRIBED,
           LOCATE,
-          LOCATED,
-          RESERVE,
-          COMPARE,
-          COMPARED ->
+          LOCATED ->
           SweepCodec.read(header, in);
+      case RESERVE -> reserve(request, epoch, in);
+      case COMPARE -> ComparisonCodec.compare(request, epoch, in);
+      case COMPARED -> ComparisonCodec.compared(request, in);
       case FORWARD_PING -> new Forwarded.Ping(request);
       case FORWARD_ENDED -> new Forwarded.Ended(request, in.text());
       case FORWARD_REQUEST -> ForwardedCodec.request(request, in, payload);
@@ -327,5 +343,18 @@ public final class MessageCodec {
       }
     }
     throw new FrameException("outcome " + code);
+  }
+
+  private static Reserve reserve(long request, int epoch, BodyReader in) throws FrameException {
+    long firstBlock = SweepCodec.between(in, 0, ChangedExtents.END * EXTENT_BLOCKS - 1);
+    int blocks = in.i32();
+    require(blocks > 0 && blocks <= Reserve.BLOCKS_MAX, "a write of %s blocks", blocks);
+    long spent = SweepCodec.between(in, 0, Long.MAX_VALUE / 2);
+    boolean resumed = in.hasMore();
+    if (resumed) {
+      int flags = in.u8();
+      require(flags == 1, "flags %s", flags);
+    }
+    return new Reserve(request, epoch, firstBlock, blocks, spent, resumed);
   }
 }

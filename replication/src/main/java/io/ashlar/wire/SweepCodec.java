@@ -13,13 +13,10 @@ import io.ashlar.wire.internal.Sweep;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** The bodies of {@link Sweep} messages; see docs/internals/protocol.md. */
 final class SweepCodec {
   private static final int RANGE_BYTES = 25;
-  private static final int DIGEST_BYTES = 16;
   private static final int LAYER_BYTES_MIN = 12;
 
   /** Several times the snapshots of a volume, since deleted ones remain until they are merged. */
@@ -76,28 +73,12 @@ final class SweepCodec {
         to.i64(m.extent()).i64(m.mask());
         yield Command.LOCATE;
       }
-      case Sweep.Reserve m -> {
-        to.i64(m.firstBlock()).i32(m.blocks()).i64(m.spent());
-        if (m.resumed()) {
-          to.u8(1);
-        }
-        yield Command.RESERVE;
-      }
       case Sweep.Located m -> {
         to.i32(m.cachedExtents()).i32(m.positions().requestPages()).i64(m.positions().mask());
         Arrays.stream(m.positions().pages())
             .filter(it -> it != BlockPositions.NONE)
             .forEach(to::i64);
         yield Command.LOCATED;
-      }
-      case Sweep.Compare m -> {
-        to.i64(m.fromExtent()).i32(m.extents()).snapshots(m.snapshots());
-        yield Command.COMPARE;
-      }
-      case Sweep.Compared m -> {
-        to.i64(m.end()).i32(m.digests().size());
-        m.digests().forEach((group, digest) -> to.i64(group).i64(digest));
-        yield Command.COMPARED;
       }
     };
   }
@@ -145,49 +126,12 @@ final class SweepCodec {
       case DESCRIBED ->
           new Sweep.Described(request, in.i64(), in.i32(), new ExtentLayers(in.i64(), layers(in)));
       case LOCATE -> new Sweep.Locate(request, epoch, extentAddress(in), in.i64());
-      case RESERVE -> reserve(request, epoch, in);
       case LOCATED -> new Sweep.Located(request, natural(in), positions(in));
-      case COMPARE -> new Sweep.Compare(request, epoch, extent(in), window(in), in.snapshots());
-      case COMPARED -> compared(request, in);
       default -> throw new FrameException(header.command() + " is not part of a sweep");
     };
   }
 
-  private static Sweep.Reserve reserve(long request, int epoch, BodyReader in)
-      throws FrameException {
-    long firstBlock = between(in, 0, ChangedExtents.END * EXTENT_BLOCKS - 1);
-    int blocks = in.i32();
-    require(blocks > 0 && blocks <= Sweep.Reserve.BLOCKS_MAX, "a write of %s blocks", blocks);
-    long spent = between(in, 0, Long.MAX_VALUE / 2);
-    boolean resumed = in.hasMore();
-    if (resumed) {
-      int flags = in.u8();
-      require(flags == 1, "flags %s", flags);
-    }
-    return new Sweep.Reserve(request, epoch, firstBlock, blocks, spent, resumed);
-  }
-
-  private static int window(BodyReader in) throws FrameException {
-    int extents = in.i32();
-    require(
-        extents > 0
-            && extents <= Sweep.Compare.EXTENTS_MAX
-            && extents % Sweep.Compared.GROUP_EXTENTS == 0,
-        "a window of %s extents",
-        extents);
-    return extents;
-  }
-
-  private static Sweep.Compared compared(long request, BodyReader in) throws FrameException {
-    long end = between(in, 1, ChangedExtents.END);
-    SortedMap<Long, Long> digests = new TreeMap<>();
-    for (int left = in.count(DIGEST_BYTES); left > 0; left--) {
-      digests.put(between(in, digests.isEmpty() ? 0 : digests.lastKey() + 1, end - 1), in.i64());
-    }
-    return new Sweep.Compared(request, end, digests);
-  }
-
-  private static long extent(BodyReader in) throws FrameException {
+  static long extent(BodyReader in) throws FrameException {
     return between(in, 0, ChangedExtents.END - 1);
   }
 
@@ -195,7 +139,7 @@ final class SweepCodec {
     return between(in, 0, Address.ofExtent(Address.TAG_MAX, ChangedExtents.END - 1));
   }
 
-  private static long between(BodyReader in, long min, long max) throws FrameException {
+  static long between(BodyReader in, long min, long max) throws FrameException {
     long value = in.i64();
     require(value >= min && value <= max, "%s is out of range", value);
     return value;

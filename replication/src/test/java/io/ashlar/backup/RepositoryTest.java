@@ -162,8 +162,11 @@ final class RepositoryTest {
   @Test
   void aRepeatedAttemptUploadsNoPackAgain() {
     Manifest draft = volume.fill(0, 100).snapshot();
-    store.before(6, RepositoryTest::crash);
-    assertThat(succeeds(() -> volume.backUp(repository, draft, null))).isFalse();
+    // Each attempt gets one request further, until one has stored the pack.
+    for (int request = 1; store.uploaded.get() < BLOCK_BYTES; request++) {
+      store.before(request, RepositoryTest::crash);
+      assertThat(succeeds(() -> volume.backUp(repository, draft, null))).isFalse();
+    }
     assertThat(repository.find(ModelVolume.ID, draft.id())).isEmpty();
     store.uploaded.set(0);
     volume.assertRestores(repository, volume.backUp(repository, draft, null));

@@ -119,18 +119,6 @@ final class EvictionTest {
   }
 
   @Test
-  void anOlderControllerGetsTheEvictionThatItsRepairNeeds() {
-    cluster = new ScriptedCluster(IN_SYNC, IN_SYNC);
-    cluster.withholdAdvice();
-    cluster.open();
-    cut(2);
-    cluster.pass(55_000);
-    assertNoEviction();
-    cluster.pass(10_000);
-    assertThat(cluster.membership().inSync()).containsExactly(1L);
-  }
-
-  @Test
   void aReplicaThatFlapsBacksOff() {
     serve(FailureMode.SOFT, 3);
     for (int flap = 0; flap < 3; flap++) {

@@ -246,10 +246,6 @@ final class ScriptedCluster implements CoordinatorEffects {
                 false));
   }
 
-  void withholdAdvice() {
-    advice = Optional.empty();
-  }
-
   void recordIsOut(boolean out) {
     recordIsOut = out;
   }

@@ -24,6 +24,7 @@ import io.ashlar.wire.Message.Sealed;
 import io.ashlar.wire.Message.Welcome;
 import io.ashlar.wire.Message.Write;
 import io.ashlar.wire.internal.FlushNotice;
+import io.ashlar.wire.internal.Probe;
 import io.ashlar.wire.internal.Sweep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -52,6 +53,10 @@ final class ScriptedMember {
   private final List<Message> heard = new ArrayList<>();
   private final List<Message> keptBack = new ArrayList<>();
   private Predicate<Message> keepsBack = message -> false;
+
+  /** To a probe, a request that is kept back looks like one on a stalled disk. */
+  private long keptBackSince;
+
   private boolean unreachable;
   private boolean refuses;
   private long lost = -1;
@@ -167,6 +172,7 @@ final class ScriptedMember {
     }
     heard.add(message);
     if (keepsBack.test(message)) {
+      keptBackSince = keptBack.isEmpty() ? cluster.now() : keptBackSince;
       keptBack.add(message);
     } else {
       handler.received(link, answerTo(message));
@@ -203,6 +209,19 @@ final class ScriptedMember {
           refusesResync
               ? new Done(request, Outcome.REFUSED, 0, 0)
               : new Begun(request, Version.NONE, new long[0]);
+      case Sweep.ListChanges list when list.aboveVersion() > Version.NONE ->
+          new Sweep.Changes(
+              request,
+              highest,
+              new ChangedExtents(
+                  List.of(new ChangedExtents.Range(0, 1, highest, true)), ChangedExtents.END),
+              new Sweep.Sizes(0, 0, 0, 0));
+      case Probe _ ->
+          new Done(
+              request,
+              Outcome.OK,
+              grantedBlocks,
+              keptBack.stream().noneMatch(keepsBack) ? -1 : cluster.now() - keptBackSince);
       case Sweep.Advance _ -> new Sweep.Advanced(request, ChangedExtents.END, 0, 0, 0);
       default -> done(request);
     };

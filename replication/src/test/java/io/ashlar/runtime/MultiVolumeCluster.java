@@ -46,6 +46,9 @@ final class MultiVolumeCluster implements RecordStore {
   private static final long SECOND = 1_000_000_000L;
   private static final long SIZE_BYTES = 1L << 30;
 
+  /** The data in each written extent: a quarter of it. */
+  private static final int DATA_BYTES = (int) EXTENT_BYTES / 4;
+
   /** Volumes in the order in which their resyncs completed. */
   final List<Volume> resynced = new ArrayList<>();
 
@@ -112,7 +115,7 @@ final class MultiVolumeCluster implements RecordStore {
     volume.coordinator.open();
     pass(1);
     for (int extent = 0; extent < extents; extent++) {
-      volume.write((long) extent * EXTENT_BYTES, () -> {});
+      volume.write((long) extent * EXTENT_BYTES, DATA_BYTES, () -> {});
     }
     pass(1);
     assertThat(volume.acknowledged).isEqualTo(extents);
@@ -198,10 +201,10 @@ final class MultiVolumeCluster implements RecordStore {
     /** Dirties about 200 extents a second. */
     void writeContinuously(SimRng rng) {
       long offset = (long) rng.nextInt(extents) * EXTENT_BYTES;
-      write(offset, () -> timers.after(SECOND / 200, () -> writeContinuously(rng)));
+      write(offset, BLOCK_BYTES, () -> timers.after(SECOND / 200, () -> writeContinuously(rng)));
     }
 
-    private void write(long offset, Runnable then) {
+    private void write(long offset, int bytes, Runnable then) {
       BlockRequest.Completion done =
           (status, data) -> {
             assertThat(status).isEqualTo(BlockRequest.Status.OK);
@@ -210,13 +213,11 @@ final class MultiVolumeCluster implements RecordStore {
           };
       coordinator.submit(
           session,
-          new BlockRequest(
-              BlockRequest.Kind.WRITE, offset, BLOCK_BYTES, false, pool.lease(BLOCK_BYTES), done));
+          new BlockRequest(BlockRequest.Kind.WRITE, offset, bytes, false, pool.lease(bytes), done));
     }
 
-    /** Each extent with data has one mapped block. */
     long extentsOn(int node) {
-      return host(node).store(id).orElseThrow().mappedBlocks();
+      return host(node).store(id).orElseThrow().mappedBlocks() * BLOCK_BYTES / DATA_BYTES;
     }
 
     @Override

@@ -13,18 +13,20 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The resync budget with real coordinators, replicas and stores, at 1 MiB/s of virtual time. */
+/** The resync budget with real coordinators, replicas and stores, at 256 KiB/s of virtual time. */
 final class NodeResyncTest {
+  /** Of those that the cluster writes, which are a quarter full. */
   private static final int EXTENTS_PER_SECOND = 4;
+
+  /** The smallest part, 1 MiB, which is paid for after it has begun. */
+  private static final int PART_EXTENTS = 16;
 
   private MultiVolumeCluster cluster;
 
   private void start(int slots) throws IOException {
     cluster =
         new MultiVolumeCluster(
-            Timing.DEFAULT
-                .withResyncExtentsPerSecond(EXTENTS_PER_SECOND)
-                .withResyncConcurrency(slots));
+            Timing.DEFAULT.withResyncExtentsPerSecond(1).withResyncConcurrency(slots));
   }
 
   @AfterEach
@@ -43,7 +45,7 @@ final class NodeResyncTest {
     cluster.pass(30);
     assertThat(cluster.budget(2).active()).isEqualTo(4);
     assertThat(volumes.stream().mapToLong(volume -> volume.extentsOn(2)).sum())
-        .isLessThanOrEqualTo(32 * EXTENTS_PER_SECOND);
+        .isLessThanOrEqualTo(30 * EXTENTS_PER_SECOND + PART_EXTENTS);
     cluster.pass(300);
     assertThat(cluster.resynced).containsExactlyInAnyOrderElementsOf(volumes);
     assertThat(volumes).allMatch(volume -> volume.extentsOn(2) == 12);

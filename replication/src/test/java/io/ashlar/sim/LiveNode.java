@@ -19,6 +19,7 @@ import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.store.pool.DiskPool;
 import io.ashlar.store.pool.PoolOptions;
 import io.ashlar.wire.Message;
+import io.ashlar.wire.internal.Comparison;
 import io.ashlar.wire.internal.Sweep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -207,7 +208,9 @@ final class LiveNode {
       cluster.resyncBytes += pulls || peer.pulls ? bytes : 0;
       cluster.extentsDescribed += message instanceof Sweep.Describe ? 1 : 0;
       cluster.comparisonBytes +=
-          message instanceof Sweep.Compare || message instanceof Sweep.Compared ? bytes : 0;
+          message instanceof Comparison.Compare || message instanceof Comparison.Compared
+              ? bytes
+              : 0;
       Message decoded = SimMessages.overTheWire(message);
       deliver(bytes, () -> peer.handler.received(peer, decoded));
     }

@@ -19,7 +19,7 @@ import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.VolumeMap;
 import io.ashlar.wire.Message;
-import io.ashlar.wire.internal.Sweep;
+import io.ashlar.wire.internal.Comparison;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -241,7 +241,7 @@ final class AgedWalks {
         new Link<>() {
           @Override
           public void send(Message response) {
-            ends.add(((Sweep.Compared) response).end());
+            ends.add(((Comparison.Compared) response).end());
           }
 
           @Override
@@ -252,7 +252,8 @@ final class AgedWalks {
     while (ends.getLast() < extents()) {
       long from = ends.getLast();
       source.compare(
-          session, new Sweep.Compare(1, 1, from, Sweep.Compare.EXTENTS_MAX, rig.snapshots));
+          session,
+          new Comparison.Compare(1, 1, from, Comparison.Compare.EXTENTS_MAX, rig.snapshots));
       rig.runUntil(() -> ends.getLast() > from);
     }
   }

@@ -8,7 +8,7 @@ import io.ashlar.protocol.replica.ResyncSource;
 import io.ashlar.sim.DiskProfile;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.MessageCodec;
-import io.ashlar.wire.internal.Sweep;
+import io.ashlar.wire.internal.Comparison;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -44,7 +44,8 @@ public final class ComparisonCost implements Link<Message> {
     long before = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     while (cursor < Blocks.extentOf(BLOCKS)) {
       long from = cursor;
-      Sweep.Compare request = new Sweep.Compare(1, 1, from, Sweep.Compare.EXTENTS_MAX, List.of());
+      Comparison.Compare request =
+          new Comparison.Compare(1, 1, from, Comparison.Compare.EXTENTS_MAX, List.of());
       count(request);
       source.compare(session, request);
       rig.runUntil(() -> cursor > from);
@@ -65,7 +66,7 @@ public final class ComparisonCost implements Link<Message> {
   @Override
   public void send(Message response) {
     count(response);
-    cursor = ((Sweep.Compared) response).end();
+    cursor = ((Comparison.Compared) response).end();
   }
 
   @Override

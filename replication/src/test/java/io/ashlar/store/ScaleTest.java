@@ -67,7 +67,8 @@ final class ScaleTest {
       rig.restart();
       rig.fill(30_000, 1);
       rig.open();
-      assertThat(rig.store.opened()).endsWith("entries=30000");
+      // Two of the segments begin with a link to the previous batch.
+      assertThat(rig.store.opened()).endsWith("entries=30002");
       assertThat(rig.store.activity().mapBytes()).isLessThan(CACHE_BYTES * 5 / 4);
     }
   }

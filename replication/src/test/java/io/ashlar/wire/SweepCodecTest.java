@@ -13,7 +13,9 @@ import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.model.internal.ResyncMarks;
 import io.ashlar.store.format.MetaCodec;
+import io.ashlar.wire.internal.Comparison;
 import io.ashlar.wire.internal.FlushNotice;
+import io.ashlar.wire.internal.Reserve;
 import io.ashlar.wire.internal.Sweep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -77,14 +79,14 @@ final class SweepCodecTest {
             new ChangedExtents(ranges, bounds[8]),
             new Sweep.Sizes(number(), number(), number(), number())),
         new Sweep.Describe(number(), 2, number(), number(), number()),
-        new Sweep.Compare(number(), 2, number(), 256, List.of(new Snapshot(3, number()))),
-        new Sweep.Compared(
+        new Comparison.Compare(number(), 2, number(), 256, List.of(new Snapshot(3, number()))),
+        new Comparison.Compared(
             number(),
             bounds[8],
             new TreeMap<>(Map.of(bounds[0], random.nextLong(), bounds[3], random.nextLong()))),
         new FlushNotice(number(), 2, number(), number()),
-        new Sweep.Reserve(number(), 2, number(), 256, number(), false),
-        new Sweep.Reserve(number(), 2, number(), 1, number(), true),
+        new Reserve(number(), 2, number(), 256, number(), false),
+        new Reserve(number(), 2, number(), 1, number(), true),
         new Sweep.Locate(number(), 2, number(), random.nextLong()),
         new Sweep.Located(
             number(),

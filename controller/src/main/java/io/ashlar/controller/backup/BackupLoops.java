@@ -3,6 +3,7 @@ package io.ashlar.controller.backup;
 import io.ashlar.controller.backup.internal.BackupSnapshots;
 import io.ashlar.controller.internal.mirror.MirrorMetrics;
 import io.ashlar.controller.internal.mirror.MirrorReconciler;
+import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.repository.TargetSync;
 import io.ashlar.controller.internal.restore.RestoreReconciler;
 import io.ashlar.controller.internal.rewind.RollbackRunner;
@@ -26,8 +27,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Runs the reconcilers of this package while this controller leads. */
-public final class BackupLoops implements AutoCloseable {
+/** Runs the reconcilers of backups, restores, schedules and mirrors while this controller leads. */
+public final class BackupLoops {
   private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(10);
 
   private static final Predicate<VolumeRecord> MAY_NEED_STEP =
@@ -56,9 +57,10 @@ public final class BackupLoops implements AutoCloseable {
   private final MirrorReconciler mirrors;
   private final MirrorMetrics mirrorMetrics;
   private final ReconcileLoop mirrorLoop;
-  private final List<Subscription> watches;
+  private final Periodic periodic;
 
-  public BackupLoops(BackupContext shared, BooleanSupplier leads) {
+  public BackupLoops(BackupContext shared, BooleanSupplier leads, Periodic periodic) {
+    this.periodic = periodic;
     this.context = shared.waiting(SNAPSHOT_WAIT);
     this.leads = leads;
     BackupWiring wiring = context.wiring();
@@ -72,7 +74,7 @@ public final class BackupLoops implements AutoCloseable {
     backupLoop = loop("backup", backups::step);
     volumeLoop = loop("restore", this::stepVolume);
     targetLoop = loop("backup-target", targets::step);
-    sasLoop = new ReconcileLoop("sas-expiry", this::readSas, context.cluster().platform());
+    sasLoop = periodic.loop("sas-expiry", this::readSas);
     hooks = wiring.hooks();
     hookLoop = loop("hook", _ -> hooks.sweep());
     scheduleLoop = loop("schedule", wiring.scheduleRunner(snapshots, hooks, leads)::step);
@@ -86,7 +88,7 @@ public final class BackupLoops implements AutoCloseable {
     CachedRecords<BackupRecord> records = context.catalog().backups.cached();
     CachedRecords<VolumeRecord> volumes = context.cluster().volumes().cached();
     // New requests begin at once; the scan finds everything else.
-    watches =
+    List<Subscription> watches =
         List.of(
             records.onChange(
                 key -> {
@@ -103,17 +105,17 @@ public final class BackupLoops implements AutoCloseable {
                         .get(key)
                         .flatMap(it -> RestoreChanges.active(it.value()))
                         .ifPresent(_ -> volumeLoop.kick(key))));
+    watches.forEach(watch -> periodic.onClose(watch::close));
   }
 
   private ReconcileLoop loop(String name, Function<String, Step> step) {
-    return new ReconcileLoop(
-        name, key -> isActive() ? step.apply(key) : Step.DONE, context.cluster().platform());
+    return periodic.loop(name, key -> isActive() ? step.apply(key) : Step.DONE);
   }
 
   private boolean isActive() {
     return leads.getAsBoolean()
         && context.catalog().isLoaded()
-        && context.cluster().nodes().haveSpoken();
+        && context.cluster().nodes().hasFirstHeartbeats();
   }
 
   /** To be called every second. Reads only caches. */
@@ -134,10 +136,8 @@ public final class BackupLoops implements AutoCloseable {
     List<Versioned<TargetRecord>> due =
         catalog.targets.cached().all().stream().filter(targets::wanted).toList();
     List<Versioned<ScheduleRecord>> schedules = catalog.schedules.cached().all();
-    if (!(due.isEmpty() && schedules.isEmpty())) {
-      due.forEach(it -> targetLoop.kick(it.key()));
-      schedules.forEach(it -> scheduleLoop.kick(it.key()));
-    }
+    due.forEach(it -> targetLoop.kick(it.key()));
+    schedules.forEach(it -> scheduleLoop.kick(it.key()));
     catalog.backups.cached().all().stream()
         .filter(it -> backups.wanted(it.value()))
         .forEach(it -> backupLoop.kick(it.key()));
@@ -175,7 +175,7 @@ public final class BackupLoops implements AutoCloseable {
             .volumes()
             .cached()
             .get(key)
-            .filter(it -> context.cluster().isSure(it.value()));
+            .filter(it -> context.cluster().isVerified(it.value()));
     volume.ifPresent(it -> snapshots.release(it.value()));
     return volume.filter(it -> restores.wanted(it.value())).map(restores::step).orElse(Step.DONE);
   }
@@ -191,22 +191,5 @@ public final class BackupLoops implements AutoCloseable {
   /** In Prometheus' text format. */
   public String scrape() {
     return isActive() ? metrics.scrape() + mirrorMetrics.scrape() : "";
-  }
-
-  @Override
-  public void close() {
-    watches.forEach(Subscription::close);
-    List.of(
-            backupLoop,
-            volumeLoop,
-            targetLoop,
-            sasLoop,
-            scheduleLoop,
-            drillLoop,
-            hookLoop,
-            rollbackLoop,
-            withdrawalLoop,
-            mirrorLoop)
-        .forEach(ReconcileLoop::close);
   }
 }

@@ -58,7 +58,7 @@ public final class Fencer {
       return Step.DONE;
     }
     VolumeRecord record = volume.get().value();
-    if (!cluster.isSure(record)) {
+    if (!cluster.isVerified(record)) {
       return Step.after(RETRY, "the record may be an old one, from a backup of the store");
     }
     sinceNanos.putIfAbsent(key, clock.nanos());

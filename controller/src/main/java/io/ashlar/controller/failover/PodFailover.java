@@ -233,7 +233,7 @@ public final class PodFailover {
       return cluster
           .volume(volume)
           .map(Versioned::value)
-          .filter(record -> cluster.isSure(record) && cluster.health().survives(record, node))
+          .filter(record -> cluster.isVerified(record) && cluster.health().survives(record, node))
           .isPresent();
     } catch (UnreadableRecordException unknown) {
       return false;

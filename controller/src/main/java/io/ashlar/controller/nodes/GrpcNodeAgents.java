@@ -1,5 +1,6 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.control.ComparisonMapping;
 import io.ashlar.control.HostPort;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.AdoptReply;

@@ -366,7 +366,7 @@ public final class NodeDirectory implements NodeLiveness {
    * Whether all that are alive have spoken to this controller since it began: one of them may know
    * that the records are old ones.
    */
-  public boolean haveSpoken() {
+  public boolean hasFirstHeartbeats() {
     return allHeard.getCount() == 0 || clock.nanos() - heardAllAtNanos > 0;
   }
 

@@ -333,7 +333,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   }
 
   private boolean isVerified(VolumeRecord record) {
-    return nodes.haveSpoken() && record.era() >= clock.age().era();
+    return nodes.hasFirstHeartbeats() && record.era() >= clock.age().era();
   }
 
   private Versioned<VolumeRecord> sure(Versioned<VolumeRecord> found) {

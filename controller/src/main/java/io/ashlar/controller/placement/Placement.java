@@ -1,8 +1,8 @@
 package io.ashlar.controller.placement;
 
-import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Scheduling;
+import io.ashlar.model.ByteSizes;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
 import java.util.ArrayList;
@@ -163,9 +163,9 @@ public final class Placement {
         : Optional.of(
             "the replica needs %s, but the pool has %s free after copies under way, and keeps %s for running volumes"
                 .formatted(
-                    ByteText.of(Math.max(1, bytes)),
-                    ByteText.of(pool.freeBytes()),
-                    ByteText.of(space.marginBytes(pool))));
+                    ByteSizes.roundedUp(Math.max(1, bytes)),
+                    ByteSizes.roundedUp(pool.freeBytes()),
+                    ByteSizes.roundedUp(space.marginBytes(pool))));
   }
 
   private Optional<String> noSpace(PoolState pool) {

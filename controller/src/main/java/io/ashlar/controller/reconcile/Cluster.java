@@ -41,8 +41,8 @@ public record Cluster(
    * Whether the record is verified: as far as the nodes know, the metadata store has not been
    * restored since.
    */
-  public boolean isSure(VolumeRecord record) {
-    return nodes.haveSpoken() && isOfThisEra(record);
+  public boolean isVerified(VolumeRecord record) {
+    return nodes.hasFirstHeartbeats() && isOfThisEra(record);
   }
 
   /** False from a restore of the store until the record is verified. */
@@ -103,7 +103,7 @@ public record Cluster(
   }
 
   /** See {@link ReplicaTombstones#add}. */
-  public void bury(VolumeId volume, Member member) {
+  public void addTombstone(VolumeId volume, Member member) {
     tombstones().add(volume, member);
   }
 

@@ -94,7 +94,7 @@ public final class ReplicaCollector {
     return record(grave.volume())
         .filter(
             it ->
-                !cluster.isSure(it)
+                !cluster.isVerified(it)
                     || it.holds(grave.replica(), grave.incarnation())
                     || (it.exists() && !isSafeWithout(it) && !onlyBlocksDrain(grave)))
         .isEmpty();
@@ -157,7 +157,7 @@ public final class ReplicaCollector {
             && replica.promisedEpoch() <= record.membership().epoch();
 
     return !record.holds(replica.replica(), replica.incarnation())
-        && cluster.isSure(record)
+        && cluster.isVerified(record)
         && record.exists()
         && reconciled
         && isSafeWithout(record);

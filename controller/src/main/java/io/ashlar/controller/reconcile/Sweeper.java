@@ -72,7 +72,7 @@ public final class Sweeper implements AutoCloseable {
 
   /** Begins once the nodes have sent a heartbeat: until then every record is unverified. */
   public Sweeper start(Duration volumesEvery, Duration orphansEvery) {
-    if (cluster.nodes().haveSpoken()) {
+    if (cluster.nodes().hasFirstHeartbeats()) {
       periodic.every(volumesEvery, "sweep-volumes", this::sweepVolumes);
       periodic.every(volumesEvery, "recover-records", reconciler::recoverRecords);
       periodic.every(volumesEvery, "collect-tombstones", collector::emptyGraves);
@@ -89,7 +89,7 @@ public final class Sweeper implements AutoCloseable {
 
   /** Sweeps the volumes now, because a node has joined or returned. */
   public void sweepSoon() {
-    if (!closed && cluster.nodes().haveSpoken() && !sweepRequested.getAndSet(true)) {
+    if (!closed && cluster.nodes().hasFirstHeartbeats() && !sweepRequested.getAndSet(true)) {
       var _ = cluster.platform().after(Duration.ZERO, "sweep-volumes", this::sweepVolumes);
     }
   }

@@ -83,7 +83,7 @@ public final class VolumeReconciler {
     }
     Versioned<VolumeRecord> volume = found.get();
     VolumeRecord record = volume.value();
-    if (!cluster.isSure(record)) {
+    if (!cluster.isVerified(record)) {
       return Step.after(Duration.ofMillis(500), "%s", recovery.problem(record));
     }
     Operations operations = record.operations();
@@ -193,7 +193,7 @@ public final class VolumeReconciler {
 
   /** Whether the sweep should enqueue this volume. */
   public boolean needsWork(VolumeRecord record) {
-    return !cluster.isSure(record)
+    return !cluster.isVerified(record)
         || !record.operations().none()
         || record.copiesMissing() > 0
         || eviction.wanted(record)

@@ -56,7 +56,7 @@ public final class CatalogPublisher {
   }
 
   public void step() {
-    if (!cluster.nodes().haveSpoken()) {
+    if (!cluster.nodes().hasFirstHeartbeats()) {
       return;
     }
     noteChanges();
@@ -140,7 +140,7 @@ public final class CatalogPublisher {
     // An unverified record, from a restored backup, must not replace a newer entry.
     List<Versioned<VolumeRecord>> volumes =
         cluster.volumesOn(node).stream()
-            .filter(it -> it.value().exists() && cluster.isSure(it.value()))
+            .filter(it -> it.value().exists() && cluster.isVerified(it.value()))
             .filter(it -> it.value().membership().memberOn(node).isPresent())
             .toList();
     known

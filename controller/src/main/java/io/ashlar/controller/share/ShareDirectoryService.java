@@ -37,7 +37,7 @@ public final class ShareDirectoryService extends ShareDirectoryGrpc.ShareDirecto
             .filter(it -> it.value().shared())
             .orElseThrow(
                 () -> new RefusedException(Kind.NOT_FOUND, "shared volume %s does not exist", id));
-    if (!cluster.nodes().haveSpoken() || !cluster.isSure(volume.value())) {
+    if (!cluster.nodes().hasFirstHeartbeats() || !cluster.isVerified(volume.value())) {
       throw new RefusedException(
           Kind.UNREACHABLE, "the record of volume %s is not verified yet", id);
     }

@@ -128,8 +128,8 @@ public final class ShareReconciler {
         && record.visible()
         && !FileSystemRepair.isRunning(record)
         && record.operations().fencing().isEmpty()
-        && cluster.nodes().haveSpoken()
-        && cluster.isSure(record);
+        && cluster.nodes().hasFirstHeartbeats()
+        && cluster.isVerified(record);
   }
 
   private void attach(Versioned<VolumeRecord> volume, NodeId node) {

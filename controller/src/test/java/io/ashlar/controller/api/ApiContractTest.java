@@ -674,7 +674,7 @@ final class ApiContractTest {
     assertThat(api.get("/io").body().path("items")).isEmpty();
     assertThat(api.get("/disks?node=node-1").body().path("missingNodes")).hasSize(1);
     assertThat(api.ask("POST", "/nodes/node-1/disks", "{\"path\":\"/absent\"}").text("detail"))
-        .contains("older release");
+        .contains("--plain-text");
     assertThat(api.get("/status").body().at("/volumes/total").asInt()).isPositive();
     assertThat(api.get("/events?volume=reported").body().findValuesAsText("user"))
         .containsOnly(api.get("/whoami").text("user"));

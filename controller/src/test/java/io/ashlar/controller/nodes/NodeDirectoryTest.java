@@ -85,7 +85,7 @@ final class NodeDirectoryTest {
     NodeDirectory nodes = freshController();
     after(30);
     nodes.listening();
-    assertThat(nodes.haveSpoken()).isFalse();
+    assertThat(nodes.hasFirstHeartbeats()).isFalse();
     after(15);
     assertThat(nodes.isReachable(NODE)).isTrue();
     after(1);
@@ -104,7 +104,7 @@ final class NodeDirectoryTest {
     other.readScheduling();
     assertThat(nodes.all()).isEmpty();
     assertThat(other.all()).isEmpty();
-    assertThat(freshController().haveSpoken()).isTrue();
+    assertThat(freshController().hasFirstHeartbeats()).isTrue();
 
     assertThat(nodes.heartbeat(NODE, 7, List.of())).isFalse();
     nodes.register(node());

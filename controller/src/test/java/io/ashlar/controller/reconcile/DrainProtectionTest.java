@@ -147,7 +147,7 @@ final class DrainProtectionTest {
 
   @Test
   void anUnreadableRecordKeepsItsReplicasAndBlocksTheDrain() throws AgentException {
-    bench.cluster.bury(VOLUME, CopyBench.member(1));
+    bench.cluster.addTombstone(VOLUME, CopyBench.member(1));
     bench.store.compareAndSet(
         ClusterStore.Collection.VOLUMES, KEY, bench.volume().revision(), "{}");
     ReplicaCollector collector = new ReplicaCollector(bench.cluster);

@@ -35,7 +35,7 @@ final class ReplicaAdditionTest {
     bench.hear(1, 2, 3);
     bench.createDegraded(FailureMode.SOFT);
     bench.change(record -> record.without(2));
-    bench.cluster.bury(CopyBench.VOLUME, CopyBench.member(2));
+    bench.cluster.addTombstone(CopyBench.VOLUME, CopyBench.member(2));
     addition = new ReplicaAddition(bench.cluster, () -> bench.now, Duration.ZERO);
   }
 
@@ -80,7 +80,7 @@ final class ReplicaAdditionTest {
   @Test
   void aDroppedReplicaOnTheSameNodeIsDeletedFirst() {
     Member dropped = CopyBench.member(3);
-    bench.cluster.bury(CopyBench.VOLUME, dropped);
+    bench.cluster.addTombstone(CopyBench.VOLUME, dropped);
     begun();
     VolumeReconciler reconciler =
         new VolumeReconciler(

@@ -47,7 +47,7 @@ final class ReplicaCollectorTest {
 
   /** The volume has given up its copy on n2. */
   private void dismiss() {
-    bench.cluster.bury(VOLUME, member(2));
+    bench.cluster.addTombstone(VOLUME, member(2));
     bench.change(record -> record.without(2));
   }
 
@@ -67,7 +67,7 @@ final class ReplicaCollectorTest {
 
   @Test
   void whatIsInAGraveGoesUnlessARecordNamesIt() {
-    bench.cluster.bury(VOLUME, member(2));
+    bench.cluster.addTombstone(VOLUME, member(2));
     collector.emptyGraves();
     assertThat(bench.deleted).isEmpty();
 

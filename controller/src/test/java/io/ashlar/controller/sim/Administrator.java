@@ -439,7 +439,7 @@ final class Administrator {
             () -> {
               try {
                 Cluster cluster = world.controllers.any().cluster();
-                if (site.find(volume).filter(it -> !cluster.isSure(it)).isPresent()) {
+                if (site.find(volume).filter(it -> !cluster.isVerified(it)).isPresent()) {
                   promoteAnyReplica(volume);
                   detach(volume);
                   client().deleteUnverified(volume);

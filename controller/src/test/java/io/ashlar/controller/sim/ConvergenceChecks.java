@@ -43,7 +43,7 @@ final class ConvergenceChecks {
       check(
           record.get(),
           claim,
-          controller.cluster().isSure(record.get()),
+          controller.cluster().isVerified(record.get()),
           findings.getOrDefault(claim.volume.id.value(), Set.of()));
     }
     checkMembers(controller, findings);
@@ -56,7 +56,7 @@ final class ConvergenceChecks {
       VolumeRecord record = world.record(claim.name).orElseThrow();
       if (claim.member && record.visible() && record.spec().copies() == 1) {
         members.addAll(claim.volume.replicas);
-        if (!controller.cluster().isSure(record)
+        if (!controller.cluster().isVerified(record)
             || controller.cluster().health().of(record).abnormal()) {
           return; // it needs an operator first
         }

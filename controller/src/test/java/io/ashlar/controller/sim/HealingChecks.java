@@ -88,7 +88,7 @@ final class HealingChecks {
     List<ModelReplica> working = working(record);
     return !working.isEmpty()
         && working.size() < record.spec().copies()
-        && world.controllers.leader().orElseThrow().cluster().isSure(record)
+        && world.controllers.leader().orElseThrow().cluster().isVerified(record)
         && record.membership().attachment().stream()
             .allMatch(it -> isUp(world.nodes.get(it.node())))
         && world.nodes.values().stream().anyMatch(it -> hasRoom(it, record, working));

@@ -80,7 +80,7 @@ final class HealthChecks {
                 .leader()
                 .filter(
                     it ->
-                        it.cluster().isSure(record)
+                        it.cluster().isVerified(record)
                             && it.cluster().health().of(record).has(VolumeFault.Kind.DATA_LOST))
                 .isPresent();
     Since since = reportedLost.get(truth.id);
@@ -96,7 +96,7 @@ final class HealthChecks {
   }
 
   private Optional<String> lie(SimController controller, VolumeRecord record, Truth truth) {
-    if (!controller.cluster().isSure(record)) {
+    if (!controller.cluster().isVerified(record)) {
       return Optional.empty(); // a critical finding says so
     }
     HealthReport health = controller.cluster().health().of(record);

@@ -70,7 +70,7 @@ final class ModelControllers {
   /** One that would serve a request without waiting for first heartbeats. */
   SimController any() {
     List<SimController> ready =
-        running().stream().filter(it -> it.cluster().nodes().haveSpoken()).toList();
+        running().stream().filter(it -> it.cluster().nodes().hasFirstHeartbeats()).toList();
     if (ready.isEmpty()) {
       throw new RefusedException(RefusedException.Kind.UNREACHABLE, "no controller responds");
     }

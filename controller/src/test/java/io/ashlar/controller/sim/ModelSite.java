@@ -224,7 +224,11 @@ final class ModelSite {
     await(
         "a leader that has heard the nodes",
         () ->
-            world.controllers.leader().filter(it -> it.cluster().nodes().haveSpoken()).isPresent());
+            world
+                .controllers
+                .leader()
+                .filter(it -> it.cluster().nodes().hasFirstHeartbeats())
+                .isPresent());
   }
 
   void restartController() {

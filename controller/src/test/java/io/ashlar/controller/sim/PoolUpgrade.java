@@ -172,7 +172,7 @@ final class PoolUpgrade {
         .anyMatch(
             it ->
                 world.truth(it.id()).good().findAny().isEmpty()
-                    || !world.controllers.any().cluster().isSure(it));
+                    || !world.controllers.any().cluster().isVerified(it));
   }
 
   /** Whether too few of the nodes that will stay have the volume, or ample space for it. */

@@ -355,7 +355,7 @@ final class RandomScenario {
     }
     world.records().stream().filter(VolumeRecord::visible).forEach(this::checkBounded);
     world.records().stream()
-        .filter(world.controllers.any().cluster()::isSure)
+        .filter(world.controllers.any().cluster()::isVerified)
         .forEach(retention::checkRecovered);
   }
 

@@ -85,16 +85,12 @@ abstract class DiskVerb implements Callable<Integer> {
               .formatted(
                   disk.getDiskId().isEmpty() ? "-" : disk.getDiskId(),
                   state(disk),
-                  used ? size(disk.getTotalBytes()) : "-",
-                  used ? size(disk.getFreeBytes()) : "-",
+                  used ? ByteSizes.text(disk.getTotalBytes()) : "-",
+                  used ? ByteSizes.text(disk.getFreeBytes()) : "-",
                   used ? disk.getShards() : "-",
                   classCell(classes, disk.getPool()),
                   disk.getPath());
       return disk.getDetail().isEmpty() ? row : row + "  (" + disk.getDetail() + ")";
-    }
-
-    private static String size(long bytes) {
-      return "%.1f GiB".formatted(bytes / (double) (1L << 30));
     }
   }
 

@@ -2,8 +2,11 @@ package io.ashlar.internal.network;
 
 import static io.ashlar.model.Invariants.require;
 
-import java.math.BigInteger;
+import io.netty.handler.ipfilter.IpFilterRule;
+import io.netty.handler.ipfilter.IpFilterRuleType;
+import io.netty.handler.ipfilter.IpSubnetFilterRule;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -61,22 +64,18 @@ public final class NetworkSelector {
   }
 
   private static Predicate<LocalAddress> range(String term, String base, Optional<String> prefix) {
-    byte[] network;
+    InetAddress network;
     try {
-      network = InetAddress.ofLiteral(base).getAddress();
+      network = InetAddress.ofLiteral(base);
     } catch (IllegalArgumentException invalid) {
       throw new IllegalArgumentException(
           "storage network '%s': %s is not an IP address".formatted(term, base), invalid);
     }
-    int bits = network.length * Byte.SIZE;
-    int hostBits = bits - prefix.map(Integer::parseInt).orElse(bits);
-    require(hostBits >= 0, "storage network '%s': the prefix length is at most %s", term, bits);
-    BigInteger wanted = new BigInteger(1, network).shiftRight(hostBits);
-    return local -> {
-      byte[] address = local.address().getAddress();
-      return address.length == network.length
-          && new BigInteger(1, address).shiftRight(hostBits).equals(wanted);
-    };
+    int bits = network.getAddress().length * Byte.SIZE;
+    int length = prefix.map(Integer::parseInt).orElse(bits);
+    require(length <= bits, "storage network '%s': the prefix length is at most %s", term, bits);
+    IpFilterRule rule = new IpSubnetFilterRule(network, length, IpFilterRuleType.ACCEPT);
+    return local -> rule.matches(new InetSocketAddress(local.address(), 0));
   }
 
   /**

@@ -1,19 +1,18 @@
 package io.ashlar.internal.text;
 
 import static io.ashlar.model.Invariants.require;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.Charsets;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
  * Reads the files that people write or copy: tokens, users, keys, certificates and secrets. Windows
@@ -41,16 +40,21 @@ public final class TextFiles {
   }
 
   /**
-   * Decodes UTF-8 or UTF-16 to text with line feeds and no byte order marks.
+   * Decodes UTF-8, or UTF-16 with a byte order mark, to text with line feeds and no marks.
    *
    * @throws IllegalArgumentException if it is neither
    */
   public static String decode(byte[] bytes) {
-    try {
-      String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    try (BOMInputStream in =
+        BOMInputStream.builder()
+            .setByteArray(bytes)
+            .setByteOrderMarks(ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+            .get()) {
+      Charset charset = Charsets.toCharset(in.getBOMCharsetName(), UTF_8);
+      String text = charset.newDecoder().decode(ByteBuffer.wrap(in.readAllBytes())).toString();
       require(text.indexOf(0) < 0, "it is not text: save it as UTF-8");
       return normalize(text);
-    } catch (CharacterCodingException malformed) {
+    } catch (IOException malformed) {
       throw new IllegalArgumentException("it is not UTF-8 text: save it as UTF-8", malformed);
     }
   }
@@ -58,14 +62,5 @@ public final class TextFiles {
   /** For a file's content that arrives as a string. Concatenated files have a mark each. */
   public static String normalize(String text) {
     return text.replace("\r\n", "\n").replace('\r', '\n').replaceAll("(?m)^\uFEFF", "");
-  }
-
-  /** Without a mark, UTF-16 shows in the zero bytes of its first two characters. */
-  private static Charset charset(byte[] bytes) {
-    String head = HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length));
-    if (head.matches("fffe.*|..00..00")) {
-      return UTF_16LE;
-    }
-    return head.matches("feff.*|00..00..") ? UTF_16BE : UTF_8;
   }
 }

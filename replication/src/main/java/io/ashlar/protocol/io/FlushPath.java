@@ -1,6 +1,7 @@
 package io.ashlar.protocol.io;
 
 import static io.ashlar.model.Invariants.check;
+
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
@@ -194,8 +195,10 @@ public final class FlushPath {
     boolean allowed =
         context.policy().mayAcknowledge() || current.stream().noneMatch(Waiter::clientVisible);
     if (syncedByAll() && allowed) {
-      check((context.sets().inSyncMask() & ~syncedMask) == 0, "acknowledging a flush that an in-sync replica has not synced");
- check(roundVersion <= writes.lastVersion(), "a flush covers a version that was not issued");
+      check(
+          (context.sets().inSyncMask() & ~syncedMask) == 0,
+          "acknowledging a flush that an in-sync replica has not synced");
+      check(roundVersion <= writes.lastVersion(), "a flush covers a version that was not issued");
       noteFlushed(roundVersion);
       finish(Status.OK);
     }

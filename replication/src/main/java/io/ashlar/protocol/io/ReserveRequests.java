@@ -4,7 +4,7 @@ import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.state.CoordinatorContext;
 import io.ashlar.wire.Message;
-import io.ashlar.wire.internal.Sweep;
+import io.ashlar.wire.internal.Reserve;
 
 /**
  * Asks the members that have run out of credit whether the next write may use their pools' reserve.
@@ -24,7 +24,7 @@ final class ReserveRequests {
    * Whether the member has responded for this write, so that its shortage is final. Asks if not.
    */
   boolean isAnswered(MemberLink member, WriteOp op) {
-    if (op.creditBlocks() > Sweep.Reserve.BLOCKS_MAX) {
+    if (op.creditBlocks() > Reserve.BLOCKS_MAX) {
       return true;
     }
     Request last = requests[member.slot()];
@@ -34,7 +34,7 @@ final class ReserveRequests {
     Request next = new Request(member, op);
     requests[member.slot()] = next;
     member.send(
-        new Sweep.Reserve(
+        new Reserve(
             context.members().nextRequest(),
             context.epoch(),
             op.firstBlock,

@@ -1,6 +1,7 @@
 package io.ashlar.protocol.io;
 
 import static io.ashlar.model.Invariants.check;
+
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.model.Version;
 import io.ashlar.protocol.peer.MemberLink;
@@ -408,10 +409,16 @@ public final class WritePipeline {
 
   /** Restates I3 by the record's in-sync set, not by the required set that decided. */
   private void requireSafe(WriteOp op) {
-    check(op.issued() && op.lastVersion() <= lastVersion, "acknowledging a write that was not issued");
+    check(
+        op.issued() && op.lastVersion() <= lastVersion,
+        "acknowledging a write that was not issued");
     check(Version.epoch(op.version()) <= context.epoch(), "acknowledging a write of a later epoch");
-    check((context.sets().inSyncMask() & ~op.appliedMask) == 0, "acknowledging a write that an in-sync replica lacks");
-    check(Long.bitCount(op.appliedMask) >= context.record().current().copiesToWrite(), "acknowledging a write with too few copies");
+    check(
+        (context.sets().inSyncMask() & ~op.appliedMask) == 0,
+        "acknowledging a write that an in-sync replica lacks");
+    check(
+        Long.bitCount(op.appliedMask) >= context.record().current().copiesToWrite(),
+        "acknowledging a write with too few copies");
   }
 
   /**

@@ -7,15 +7,15 @@ import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.wire.Message.Outcome;
-import io.ashlar.wire.internal.Sweep;
+import io.ashlar.wire.internal.Comparison;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Responds to one {@link Sweep.Compare}: skips to the next data, and digests a window of extents
- * from the index alone. Its index reads have a resync's priority. Loop thread only.
+ * Responds to one {@link Comparison.Compare}: skips to the next data, and digests a window of
+ * extents from the index alone. Its index reads have a resync's priority. Loop thread only.
  */
 final class DigestScan {
   /** Enough to overlap index reads, and few enough that a client's request waits for few. */
@@ -23,7 +23,7 @@ final class DigestScan {
 
   private final ReplicaStore store;
   private final ReplicaSession session;
-  private final Sweep.Compare request;
+  private final Comparison.Compare request;
   private final ViewDigest views;
   private final Deque<Long> extents = new ArrayDeque<>();
   private final SortedMap<Long, Long> digests = new TreeMap<>();
@@ -34,7 +34,7 @@ final class DigestScan {
   private int lookups;
   private boolean failed;
 
-  DigestScan(ReplicaStore store, ReplicaSession session, Sweep.Compare request) {
+  DigestScan(ReplicaStore store, ReplicaSession session, Comparison.Compare request) {
     this.store = store;
     this.session = session;
     this.request = request;
@@ -83,14 +83,14 @@ final class DigestScan {
       session.done(request.request(), Outcome.FAILED, 0);
     } else {
       digests.values().removeIf(digest -> digest == 0);
-      session.send(new Sweep.Compared(request.request(), end, digests));
+      session.send(new Comparison.Compared(request.request(), end, digests));
     }
   }
 
   private void found(long extent, Result result, ExtentLayers index) {
     lookups--;
     if (result == Result.OK) {
-      long group = extent - extent % Sweep.Compared.GROUP_EXTENTS;
+      long group = extent - extent % Comparison.Compared.GROUP_EXTENTS;
       digests.merge(group, views.of(extent, index), Long::sum);
     } else {
       failed = true;

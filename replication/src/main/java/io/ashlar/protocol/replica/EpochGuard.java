@@ -1,6 +1,7 @@
 package io.ashlar.protocol.replica;
 
 import static io.ashlar.model.Invariants.check;
+
 import io.ashlar.block.TailEntry;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.ReplicaMeta;
@@ -133,7 +134,10 @@ public final class EpochGuard {
   }
 
   private void promiseStored(Seal seal, boolean otherInstance) {
-    check(store.meta().promise().epoch() >= seal.epoch(), "epoch %s is promised before it is durable", seal.epoch());
+    check(
+        store.meta().promise().epoch() >= seal.epoch(),
+        "epoch %s is promised before it is durable",
+        seal.epoch());
     if (pendingEpoch == seal.epoch()) {
       pendingEpoch = 0;
     }

@@ -1,6 +1,7 @@
 package io.ashlar.protocol.replica;
 
 import static io.ashlar.model.Invariants.check;
+
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.store.ReplicaStore;
 import java.util.function.UnaryOperator;
@@ -46,7 +47,9 @@ public final class MetaWriter {
   void persist(UnaryOperator<ReplicaMeta> step, ReplicaStore.Callback done) {
     ReplicaMeta next = step.apply(latest);
     check(next.promise().epoch() >= latest.promise().epoch(), "a promise would be withdrawn");
-    check(next.promise().view().lineage() == latest.promise().view().lineage(), "a promise is of another record");
+    check(
+        next.promise().view().lineage() == latest.promise().view().lineage(),
+        "a promise is of another record");
     check(next.sizeBytes() >= latest.sizeBytes(), "a replica would shrink");
     check(next.incarnation() == latest.incarnation(), "a replica would change its identity");
     latest = next;

@@ -10,6 +10,7 @@ import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.wire.Message.Outcome;
+import io.ashlar.wire.internal.Comparison;
 import io.ashlar.wire.internal.Sweep;
 
 /**
@@ -92,7 +93,7 @@ public final class ResyncSource {
         });
   }
 
-  public void compare(ReplicaSession session, Sweep.Compare compare) {
+  public void compare(ReplicaSession session, Comparison.Compare compare) {
     new DigestScan(store, session, compare).start();
   }
 

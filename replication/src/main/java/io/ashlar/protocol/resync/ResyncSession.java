@@ -1,11 +1,11 @@
 package io.ashlar.protocol.resync;
 
-import io.ashlar.model.internal.ChangedExtents;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Member;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ResumeToken;
 import io.ashlar.protocol.io.WritePipeline;
 import io.ashlar.protocol.peer.MemberLink;
@@ -247,8 +247,11 @@ public final class ResyncSession {
 
   private void drain() {
     if (writes.appliedBy(context.sets().requiredMask(), Long.MAX_VALUE)) {
-      check(sweep.last().cursor() == ChangedExtents.END, "a target joins before its sweep has ended");
-      check(writes.appliedBy(context.sets().inSyncMask(), Long.MAX_VALUE), "a target joins while writes are in flight");
+      check(
+          sweep.last().cursor() == ChangedExtents.END, "a target joins before its sweep has ended");
+      check(
+          writes.appliedBy(context.sets().inSyncMask(), Long.MAX_VALUE),
+          "a target joins while writes are in flight");
       drained = writes.lastVersion();
       transitionTo(ResyncState.PREPARING);
       prepare();

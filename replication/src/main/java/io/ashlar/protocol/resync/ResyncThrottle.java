@@ -99,10 +99,6 @@ public final class ResyncThrottle {
   /** Ends a part that counts with the bytes that it really transferred. */
   void partEnds(long bytes, long now) {
     partExtents = (double) bytes / Blocks.EXTENT_BYTES;
-    partEnds(now);
-  }
-
-  void partEnds(long now) {
     moving = false;
     windowExtents += partExtents;
     boolean hasClients = requestsMoving + requestsPausing > 0;

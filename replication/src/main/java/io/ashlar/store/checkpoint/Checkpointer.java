@@ -281,8 +281,14 @@ public final class Checkpointer {
     }
     for (int segment : empty) {
       // The children of a lost index page stay counted until their segment is cleaned.
-      check(live[segment] == 0 || segments.indexPagesLost(), "the checkpoint frees segment %s, which it needs", segment);
-      check(segments.state(segment) == Segments.State.CLOSED, "the checkpoint frees segment %s, which is in use", segment);
+      check(
+          live[segment] == 0 || segments.indexPagesLost(),
+          "the checkpoint frees segment %s, which it needs",
+          segment);
+      check(
+          segments.state(segment) == Segments.State.CLOSED,
+          "the checkpoint frees segment %s, which is in use",
+          segment);
     }
   }
 

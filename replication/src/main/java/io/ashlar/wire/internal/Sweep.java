@@ -7,9 +7,8 @@ import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.model.internal.ResyncMarks;
 import io.ashlar.wire.Message;
 import java.util.List;
-import java.util.SortedMap;
 
-/** The messages of a resumable resync and of a comparison; see docs/internals/protocol.md. */
+/** The messages of a resumable resync; see docs/internals/protocol.md. */
 public sealed interface Sweep extends Message {
 
   /** Fenced like a {@link Message.Ordered}. */
@@ -92,18 +91,6 @@ public sealed interface Sweep extends Message {
       implements Sweep {}
 
   /**
-   * Asks a member whose pool is full for the credit of one write. The response is {@link
-   * Message.Done}.
-   *
-   * @param spent the credit that the coordinator has used on this connection
-   * @param resumed the device is older than this connection
-   */
-  record Reserve(long request, int epoch, long firstBlock, int blocks, long spent, boolean resumed)
-      implements Request {
-    public static final int BLOCKS_MAX = 256;
-  }
-
-  /**
    * Asks where a source stores blocks.
    *
    * @param extent of the volume, or its address in a snapshot
@@ -115,23 +102,4 @@ public sealed interface Sweep extends Message {
    * @param cachedExtents how many extents the source can serve in any order from its map cache
    */
   record Located(long request, int cachedExtents, BlockPositions positions) implements Sweep {}
-
-  /**
-   * Asks for the digests of the next window with data.
-   *
-   * @param extents the window's size and alignment, a multiple of {@link Compared#GROUP_EXTENTS}
-   * @param snapshots those to digest beside the volume, oldest first
-   */
-  record Compare(long request, int epoch, long fromExtent, int extents, List<Snapshot> snapshots)
-      implements Request {
-    public static final int EXTENTS_MAX = 4096;
-  }
-
-  /**
-   * @param end the extent after the window
-   * @param digests by the first extent of each group that has data
-   */
-  record Compared(long request, long end, SortedMap<Long, Long> digests) implements Sweep {
-    public static final int GROUP_EXTENTS = 4;
-  }
 }

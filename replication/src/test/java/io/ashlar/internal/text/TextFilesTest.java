@@ -33,11 +33,17 @@ final class TextFilesTest {
           .ints(random.nextInt(40), 0, alphabet.length())
           .forEach(it -> clean.append(alphabet.charAt(it)));
       String typed =
-          (random.nextBoolean() ? "\uFEFF" : "")
+          (random.nextBoolean() || !charset.equals("UTF-8") ? "\uFEFF" : "")
               + clean.toString().replace("\n", random.nextBoolean() ? "\r\n" : "\n");
       assertThat(TextFiles.decode(typed.getBytes(Charset.forName(charset))))
           .isEqualTo(clean.toString());
     }
+  }
+
+  @Test
+  void utf16WithoutAMarkIsRefusedWithTheRemedy() {
+    assertThatThrownBy(() -> TextFiles.decode("ab".getBytes(StandardCharsets.UTF_16LE)))
+        .hasMessageContaining("save it as UTF-8");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.ashlar.protocol.resync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.model.Blocks;
 import org.junit.jupiter.api.Test;
 
 /** A resync on a disk that moves 400 extents a second, beside users whom it may hold up. */
@@ -35,7 +36,7 @@ final class ResyncThrottleTest {
         }
       } while (now < partEnd);
       if (part > 0) {
-        pace.partEnds(now);
+        pace.partEnds(part * Blocks.EXTENT_BYTES, now);
       }
     }
     return moved;
@@ -85,9 +86,10 @@ final class ResyncThrottleTest {
   }
 
   private int partAfter(ResyncThrottle pace, long partNanos) {
-    pace.partBegins(pace.nextPart(now), now);
+    int part = pace.nextPart(now);
+    pace.partBegins(part, now);
     now += partNanos;
-    pace.partEnds(now);
+    pace.partEnds(part * Blocks.EXTENT_BYTES, now);
     now += partNanos / 10;
     return pace.nextPart(now);
   }

@@ -182,7 +182,8 @@ final class ReleasedClusterTest {
   @Order(1)
   @Test
   void releasedDiskGrows() throws Exception {
-    Waits.await(() -> cluster.disk("list").matches("(?s).* in-use +1\\.2 GiB [^\\n]*/disk\\b.*"));
+    Waits.await(
+        () -> cluster.disk("list").matches("(?s).* in-use +1\\.2\\d GiB [^\\n]*/disk\\b.*"));
   }
 
   static Stream<String> blockVolumes() throws IOException {

@@ -219,6 +219,9 @@ public final class AttachmentService {
         attempt++) {
       if (volume.get().value().operations().fencing().isEmpty()) {
         var _ = revoke(volume.get());
+      } else if (volume.get().value().trashed()) {
+        // Its replicas may never return. The fence stays recorded, and precedes any new attachment.
+        return;
       }
       awaitFence(volume.get(), attempt, deadline);
       volume = records.find(volumeId);

@@ -41,7 +41,7 @@ public final class BranchExpiry {
       VolumeRecord volume = stored.value();
       String text = annotation(volume).orElseThrow();
       RewindPoints.timestamp(text)
-          .filter(it -> it.isBefore(now) && cluster.isSure(volume) && gate.get().isOpen())
+          .filter(it -> it.isBefore(now) && cluster.isVerified(volume) && gate.get().isOpen())
           .ifPresent(expiry -> expire(volume, text, expiry));
     }
   }

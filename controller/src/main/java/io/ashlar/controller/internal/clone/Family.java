@@ -1,6 +1,5 @@
 package io.ashlar.controller.internal.clone;
 
-import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.internal.space.Ledger;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
@@ -8,6 +7,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.state.internal.TrashEntry;
+import io.ashlar.model.ByteSizes;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.Member;
 import java.util.HashSet;
@@ -101,7 +101,7 @@ public record Family(VolumeRecord source, List<VolumeRecord> clones) {
           source.spec().name(),
           affected.size(),
           affected.size() == 1 ? "" : "s",
-          ByteText.of(
+          ByteSizes.roundedUp(
               ledger.get().ofClone(source, false).bytes()
                   * affected.stream().mapToLong(it -> strandedBy(next, it)).sum()));
     }
@@ -119,7 +119,7 @@ public record Family(VolumeRecord source, List<VolumeRecord> clones) {
           RefusedException.Kind.WRONG_STATE,
           "linked clone '%s' would have more replicas than its source, and copy up to %s. %s",
           clone.spec().name(),
-          ByteText.of(ledger.get().shared(clone).bytes() * unshared),
+          ByteSizes.roundedUp(ledger.get().shared(clone).bytes() * unshared),
           source.visible()
               ? "First set replicas=%d on the source, or set clone-mode=full too"
                   .formatted(next.replicas())

@@ -70,7 +70,7 @@ public final class ComparisonScheduler implements AutoCloseable {
         (key, record) -> {
           if (record.isEmpty() || !record.get().exists()) {
             active.remove(key);
-          } else if (!cluster.isSure(record.get())) {
+          } else if (!cluster.isVerified(record.get())) {
             changes.revisit(key);
           } else if (visit(key, record.get())) {
             changes.revisit(key);

@@ -53,7 +53,7 @@ public final class OperationReconciler {
   /** For the leader, once the catalog is loaded. */
   public void step() {
     // Only the nodes can tell whether the store was restored.
-    if (!cluster.nodes().haveSpoken()) {
+    if (!cluster.nodes().hasFirstHeartbeats()) {
       return;
     }
 

@@ -62,7 +62,7 @@ public final class ClaimAssigner {
     int count = nodes.all().size();
     joinedAtNanos = count > knownNodes ? clock.nanos() : joinedAtNanos;
     knownNodes = count;
-    if (!nodes.haveSpoken() || clock.nanos() - changedAtNanos < PAUSE.toNanos()) {
+    if (!nodes.hasFirstHeartbeats() || clock.nanos() - changedAtNanos < PAUSE.toNanos()) {
       return;
     }
     Map<NodeId, String> assigned = new TreeMap<>(port.assignments());

@@ -12,7 +12,7 @@ import java.util.Map;
  */
 public record ClaimReleaser(NodeDirectory nodes, PoolClaims port) {
   public void step() {
-    if (!nodes.haveSpoken()) {
+    if (!nodes.hasFirstHeartbeats()) {
       return;
     }
     Map<NodeId, String> assigned = port.assignments();

@@ -40,7 +40,8 @@ public record DiskExposure(Cluster cluster, NodeId node, RecordedDisks disks) {
     return cluster.nodes().isReachable(node)
         && cluster.nodes().observations().isCurrent(node)
         && volumes(
-                it -> !cluster.isSure(it) || it.replicas().stream().anyMatch(this::mayBeOnAbsent))
+                it ->
+                    !cluster.isVerified(it) || it.replicas().stream().anyMatch(this::mayBeOnAbsent))
             .isEmpty()
         && dependOnReverted().isEmpty();
   }

@@ -2,7 +2,6 @@ package io.ashlar.controller.internal.expand;
 
 import io.ashlar.controller.internal.expand.FileSystemSurvey.Due;
 import io.ashlar.controller.internal.ports.ClaimSize;
-import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
@@ -10,6 +9,7 @@ import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.env.Clock;
+import io.ashlar.model.ByteSizes;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
 import java.time.Duration;
@@ -113,7 +113,7 @@ public final class AutoExpander {
   /** Those that have waited longest, so that claims that cannot grow keep no other waiting. */
   private List<Due> next(List<Due> due, Set<VolumeId> bound) {
     return due.stream()
-        .filter(it -> bound.contains(it.volume().id()) && cluster.isSure(it.volume()))
+        .filter(it -> bound.contains(it.volume().id()) && cluster.isVerified(it.volume()))
         .filter(it -> progressOf(it).nextAttemptAt - clock.nanos() <= 0)
         .sorted(Comparator.comparingLong(it -> progressOf(it).nextAttemptAt))
         .limit(CLAIMS_PER_STEP)
@@ -134,7 +134,7 @@ public final class AutoExpander {
           due,
           Obstacle.UNFINISHED,
           "its expansion to %s has not finished. See the claim's conditions and events."
-              .formatted(ByteText.of(claim.requestedBytes())));
+              .formatted(ByteSizes.roundedUp(claim.requestedBytes())));
     }
     return false;
   }
@@ -148,7 +148,7 @@ public final class AutoExpander {
           due,
           Obstacle.MAXIMUM,
           "it has reached its maximum of %s. Raise %s, or delete files."
-              .formatted(ByteText.of(max), VolumeParameter.AUTO_EXPAND_MAX.key()));
+              .formatted(ByteSizes.roundedUp(max), VolumeParameter.AUTO_EXPAND_MAX.key()));
       return;
     }
     Optional<GrowthBudget.Headroom> headroom = pools.of(due.volume(), due.use().availableBytes());
@@ -200,8 +200,8 @@ public final class AutoExpander {
             "AutoExpanded",
             "The file system is %d%% full: the claim grows from %s to %s%s.",
             (int) due.use().percent(),
-            ByteText.of(size),
-            ByteText.of(bytes),
+            ByteSizes.roundedUp(size),
+            ByteSizes.roundedUp(bytes),
             limit.isEmpty() ? "" : ", limited by " + limit));
     return OptionalLong.of(bytes);
   }

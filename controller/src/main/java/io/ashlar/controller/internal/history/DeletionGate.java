@@ -36,7 +36,7 @@ public final class DeletionGate {
 
   public DeletionGate(Cluster cluster) {
     open =
-        cluster.nodes().haveSpoken()
+        cluster.nodes().hasFirstHeartbeats()
             && pauseReason(cluster).isEmpty()
             && cluster.nodes().all().stream()
                 .noneMatch(

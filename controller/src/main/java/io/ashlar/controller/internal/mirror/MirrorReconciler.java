@@ -106,7 +106,7 @@ public final class MirrorReconciler {
     MirrorRecord next;
     try {
       mirror.spec().validate();
-      if (!volumes.all().stream().allMatch(cluster::isSure)) {
+      if (!volumes.all().stream().allMatch(cluster::isVerified)) {
         return mirror.stuckOn(
             "the metadata store was restored, and its volumes are not verified yet: see 'ashlar"
                 + " status'");

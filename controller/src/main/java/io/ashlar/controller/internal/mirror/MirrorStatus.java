@@ -1,6 +1,7 @@
 package io.ashlar.controller.internal.mirror;
 
 import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.internal.standby.Standby;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.internal.MirrorRecord;

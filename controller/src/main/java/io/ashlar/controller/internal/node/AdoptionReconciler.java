@@ -48,7 +48,7 @@ public final class AdoptionReconciler {
   }
 
   public void step() {
-    if (!cluster.nodes().haveSpoken()) {
+    if (!cluster.nodes().hasFirstHeartbeats()) {
       return;
     }
     refusedAtNanos.values().removeIf(at -> cluster.platform().nanos() - at > RETRY.toNanos());

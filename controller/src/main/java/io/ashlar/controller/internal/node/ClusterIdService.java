@@ -62,7 +62,7 @@ public record ClusterIdService(Cluster cluster, ClusterIdentity identity) {
                 .find(refusal.node())
                 .filter(it -> it.record().stateDirId() == refusal.stateDirId())
                 .isPresent();
-    return known && cluster.nodes().haveSpoken() && holders(identity.id()).isEmpty();
+    return known && cluster.nodes().hasFirstHeartbeats() && holders(identity.id()).isEmpty();
   }
 
   private List<NodeId> holders(String id) {

@@ -64,7 +64,7 @@ record ReplicaTransfer(
       boolean awaitsSource =
           record.needsSource() && ids.contains(record.source().orElseThrow().volume());
       // A creation chooses another node by itself.
-      if (cluster.isSure(record) && record.operations().creating().isEmpty() && !awaitsSource) {
+      if (cluster.isVerified(record) && record.operations().creating().isEmpty() && !awaitsSource) {
         move(volume, adopted);
       }
     }

@@ -41,7 +41,7 @@ public final class LossRecorder implements AutoCloseable {
       changes.forEach(
           (key, record) ->
               record
-                  .filter(it -> it.exists() && cluster.isSure(it))
+                  .filter(it -> it.exists() && cluster.isVerified(it))
                   .ifPresentOrElse(it -> update(key, it), () -> verifiedAtNanos.remove(key)));
     }
   }

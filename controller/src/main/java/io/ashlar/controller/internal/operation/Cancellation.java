@@ -43,7 +43,7 @@ record Cancellation(
   static boolean canRestartRebuild(Cluster cluster, VolumeRecord volume) {
     HealthReport health = cluster.health().of(volume);
     // Of blocks that are lost or corrupt, a stale replica may hold the only good version.
-    return cluster.isSure(volume)
+    return cluster.isVerified(volume)
         && health.available() > 0
         && !health.has(VolumeFault.Kind.DATA_LOST)
         && !health.has(VolumeFault.Kind.CORRUPT_BLOCKS)

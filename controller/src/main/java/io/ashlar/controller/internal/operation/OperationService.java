@@ -80,7 +80,7 @@ public record OperationService(
                     .filter(VolumeRecord::visible)
                     .flatMap(
                         it ->
-                            cluster().isSure(it)
+                            cluster().isVerified(it)
                                 ? Availability.blockingReason(it, cluster().health().of(it))
                                 : Optional.of("has an unverified record"))
                     .map(it -> "volume %s, which %s".formatted(subject.name(), it))

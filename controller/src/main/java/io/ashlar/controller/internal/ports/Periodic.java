@@ -1,10 +1,13 @@
 package io.ashlar.controller.internal.ports;
 
+import io.ashlar.controller.reconcile.ReconcileLoop;
+import io.ashlar.controller.reconcile.Step;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +63,13 @@ public final class Periodic implements AutoCloseable {
       }
       schedule(this, interval);
     }
+  }
+
+  /** A work queue that ends with these tasks. */
+  public ReconcileLoop loop(String name, Function<String, Step> step) {
+    ReconcileLoop loop = new ReconcileLoop(name, step, platform);
+    onClose(loop::close);
+    return loop;
   }
 
   public void onClose(Runnable cleanup) {

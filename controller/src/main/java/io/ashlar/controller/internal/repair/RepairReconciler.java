@@ -70,7 +70,7 @@ public final class RepairReconciler {
     Optional<Versioned<VolumeRecord>> found = cluster.volumes().get(key);
     if (found.isEmpty()
         || !RUNNING.test(found.get().value())
-        || !cluster.isSure(found.get().value())) {
+        || !cluster.isVerified(found.get().value())) {
       return Step.DONE;
     }
     Versioned<VolumeRecord> stored = found.get();

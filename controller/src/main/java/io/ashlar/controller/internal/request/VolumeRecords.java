@@ -37,7 +37,7 @@ public final class VolumeRecords {
   public Optional<Versioned<VolumeRecord>> find(String volumeId) {
     awaitFirstHeartbeats();
     Optional<Versioned<VolumeRecord>> found = findUnverified(volumeId);
-    if (found.isPresent() && !cluster.isSure(found.get().value())) {
+    if (found.isPresent() && !cluster.isVerified(found.get().value())) {
       throw new RefusedException(
           Kind.UNREACHABLE,
           "volume %s cannot be used yet%s",
@@ -62,12 +62,12 @@ public final class VolumeRecords {
   }
 
   private Optional<Versioned<VolumeRecord>> findIfUnverified(String volumeId) {
-    return findUnverified(volumeId).filter(found -> !cluster.isSure(found.value()));
+    return findUnverified(volumeId).filter(found -> !cluster.isVerified(found.value()));
   }
 
   /** After a start, only the nodes can tell whether the metadata store was restored. */
   private void awaitFirstHeartbeats() {
-    if (cluster.nodes().haveSpoken()) {
+    if (cluster.nodes().hasFirstHeartbeats()) {
       return;
     }
     if (Deadline.after(cluster.platform(), callWait).isExpired()) {

@@ -243,7 +243,7 @@ public record ClaimRestores(
   void requireRecorded(ClaimChoice choice) {
     if (!choice.history().branches().stream()
         .flatMap(it -> it.record().stream())
-        .allMatch(cluster::isSure)) {
+        .allMatch(cluster::isVerified)) {
       throw choice.undecided("the record of one of its volumes is not verified yet");
     }
     if (UnrecordedReplicas.of(cluster).volumes() > 0

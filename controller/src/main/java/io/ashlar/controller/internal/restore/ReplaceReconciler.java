@@ -72,7 +72,7 @@ public final class ReplaceReconciler {
     return cluster
         .volumes()
         .get(key)
-        .filter(it -> ACTIVE.test(it.value()) && cluster.isSure(it.value()))
+        .filter(it -> ACTIVE.test(it.value()) && cluster.isVerified(it.value()))
         .map(this::step)
         .orElse(Step.DONE);
   }
@@ -99,7 +99,7 @@ public final class ReplaceReconciler {
     if (incoming.isEmpty()) {
       return advance(volume, state.failed("the restored volume was deleted"));
     }
-    if (!cluster.isSure(incoming.get().value())) {
+    if (!cluster.isVerified(incoming.get().value())) {
       return Step.DONE;
     }
     return state.precedesSwitch()
@@ -215,7 +215,7 @@ public final class ReplaceReconciler {
       Versioned<VolumeRecord> volume,
       Replacement state,
       Optional<Versioned<VolumeRecord>> incoming) {
-    if (incoming.isPresent() && cluster.isSure(incoming.get().value())) {
+    if (incoming.isPresent() && cluster.isVerified(incoming.get().value())) {
       VolumeRecord next = unreserved(incoming.get().value(), state);
       if (!next.equals(incoming.get().value())) {
         return write(incoming.get(), next);

@@ -81,7 +81,7 @@ public final class RewindReconciler {
             .filter(it -> Rewind.unfinished(it.value()).isPresent())
             .map(this::members)
             .orElse(List.of());
-    if (members.isEmpty() || !members.stream().allMatch(it -> cluster.isSure(it.value()))) {
+    if (members.isEmpty() || !members.stream().allMatch(it -> cluster.isVerified(it.value()))) {
       return Step.DONE;
     }
     Optional<Versioned<VolumeRecord>> unreversed =

@@ -36,7 +36,7 @@ public record RollbackRunner(Cluster cluster, Movers movers, Events events) {
         .filter(
             it ->
                 HAS_JOB.test(it.value())
-                    && cluster.isSure(it.value())
+                    && cluster.isVerified(it.value())
                     && it.value().operations().fencing().isEmpty())
         .map(this::step)
         .orElse(Step.DONE);

@@ -157,7 +157,7 @@ public final class DrillRunner {
     if (scratch.isPresent()) {
       VolumeRecord volume = scratch.get();
       Attempt attempt = RestoreChanges.of(volume).attempt();
-      if (RestoreChanges.isStale(volume) || !cluster.isSure(volume)) {
+      if (RestoreChanges.isStale(volume) || !cluster.isVerified(volume)) {
         discard(volume); // and begin again
       } else if (attempt.stuck() || attempt.failures() > INTERRUPTIONS_MAX) {
         drills.end(backup.id(), "it could not be restored: " + attempt.message());

@@ -99,7 +99,7 @@ public final class RetentionPlan {
   /** Newest first, without the holds of the gate. Empty while the volume's record is unverified. */
   List<HeldPoint> of(String volumeId) {
     Optional<VolumeRecord> volume = cluster.cachedVolume(volumeId);
-    if (volume.filter(it -> !cluster.isSure(it)).isPresent()) {
+    if (volume.filter(it -> !cluster.isVerified(it)).isPresent()) {
       return List.of();
     }
     List<RestorePoint> points = newestFirst(volumeId);

@@ -79,7 +79,7 @@ public record ScheduleExpiry(
   private boolean seesAllPoints(ScheduleSpec spec) {
     return (spec.target().isEmpty()
             || catalog.listedEras.getOrDefault(spec.target(), -1) == cluster.clock().age().era())
-        && cluster.volumes().cached().values().stream().allMatch(cluster::isSure);
+        && cluster.volumes().cached().values().stream().allMatch(cluster::isVerified);
   }
 
   /** A restored store repeats a run at once, which can push a point out under outdated rules. */

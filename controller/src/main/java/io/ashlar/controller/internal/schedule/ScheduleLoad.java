@@ -1,8 +1,8 @@
 package io.ashlar.controller.internal.schedule;
 
-import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.state.backup.Cron;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.model.ByteSizes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -38,6 +38,6 @@ public final class ScheduleLoad {
         ? Optional.empty()
         : Optional.of(
             "With %d volumes it writes up to %s of metadata in ten minutes, and etcd's default quota is 2 GiB. Run it less often, or raise the quota."
-                .formatted(volumes, ByteText.of(bytes)));
+                .formatted(volumes, ByteSizes.roundedUp(bytes)));
   }
 }

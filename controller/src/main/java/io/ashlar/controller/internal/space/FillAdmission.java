@@ -9,6 +9,7 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.env.Clock;
+import io.ashlar.model.ByteSizes;
 import io.ashlar.model.Compression;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -193,7 +194,8 @@ public final class FillAdmission {
         return Optional.of(
             ("not enough space on node %s: at least %s is missing, with %s kept free for running"
                     + " volumes. Add a disk, or delete volumes or snapshots")
-                .formatted(account.id(), ByteText.of(margin - free), ByteText.of(margin)));
+                .formatted(
+                    account.id(), ByteSizes.roundedUp(margin - free), ByteSizes.roundedUp(margin)));
       }
     }
     return Optional.empty();

@@ -9,6 +9,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.model.Blocks;
+import io.ashlar.model.ByteSizes;
 import io.ashlar.model.Compression;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -150,7 +151,9 @@ public record RollbackSpace(long growthBytes, long presentBytes) {
         return Optional.of(
             "the rollback needs up to %s on node %s, which is %s more than its pool can spare"
                 .formatted(
-                    ByteText.of(growthBytes), account.id(), ByteText.of(growthBytes - available)));
+                    ByteSizes.roundedUp(growthBytes),
+                    account.id(),
+                    ByteSizes.roundedUp(growthBytes - available)));
       }
     }
     return Optional.empty();

@@ -73,7 +73,7 @@ public record FinalBackups(
 
   private boolean isOutdated(BackupRecord last, VolumeRecord volume) {
     return volume.visible()
-        && cluster.isSure(volume)
+        && cluster.isVerified(volume)
         && RestoreChanges.unfinished(volume).isEmpty()
         && volume.membership().rollback() == 0
         && last.phase() == BackupRecord.Phase.READY

@@ -3,9 +3,9 @@ package io.ashlar.controller.internal.status;
 import io.ashlar.control.v1.Disk;
 import io.ashlar.control.v1.HostShortage;
 import io.ashlar.controller.internal.ports.FileSystemUse;
-import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.ByteSizes;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.Comparator;
@@ -102,7 +102,7 @@ final class FillingFindings {
                         node,
                         disk.getPath(),
                         100 * host.getFreeBytes() / Math.max(1, host.getTotalBytes()),
-                        ByteText.of(host.getFreeBytes()),
+                        ByteSizes.roundedUp(host.getFreeBytes()),
                         host.getKubelet() ? " By default, the kubelet evicts pods below 15%." : ""),
                 "Free space on the host. Or add a disk elsewhere, then drain and remove this one,"
                     + " and delete its file.",

@@ -1,11 +1,11 @@
 package io.ashlar.controller.internal.status;
 
-import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.ByteSizes;
 import io.ashlar.model.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,9 +48,11 @@ record LargestVolumes(Cluster cluster, Function<VolumeRecord, String> name) {
   }
 
   private String describe(Holder holder) {
-    String text = ByteText.of(holder.bytes());
+    String text = ByteSizes.roundedUp(holder.bytes());
     if (holder.size.snapshotBytes() > 0) {
-      text += ", of which %s only in snapshots".formatted(ByteText.of(holder.size.snapshotBytes()));
+      text +=
+          ", of which %s only in snapshots"
+              .formatted(ByteSizes.roundedUp(holder.size.snapshotBytes()));
     }
     if (holder.volume.trashed()) {
       text += ", in the trash";

@@ -77,7 +77,7 @@ record LastResorts(Cluster cluster, Optional<Catalog> backups, Predicate<NodeId>
 
   /** Otherwise the operation has to end first, and has its own finding if it stalls. */
   private boolean isIdle(VolumeRecord volume) {
-    return !cluster.isSure(volume)
+    return !cluster.isVerified(volume)
         || (Rewind.unfinished(volume).isEmpty() && Replacement.unfinished(volume).isEmpty());
   }
 
@@ -95,7 +95,7 @@ record LastResorts(Cluster cluster, Optional<Catalog> backups, Predicate<NodeId>
     }
     VolumeHealth health = cluster.health().assess(volume);
     LossChoices choices = new LossChoices(cluster, backups);
-    if (!cluster.isSure(volume) || health.report().available() == 0) {
+    if (!cluster.isVerified(volume) || health.report().available() == 0) {
       return choices.withoutReplicas(volume, survivor(volume, health));
     }
     if (health.diverged()) {
@@ -121,7 +121,7 @@ record LastResorts(Cluster cluster, Optional<Catalog> backups, Predicate<NodeId>
   /** An unverified record may not name the replicas that were added since the store's backup. */
   private Optional<NodeId> survivor(VolumeRecord volume, VolumeHealth health) {
     Observations seen = cluster.nodes().observations();
-    return cluster.isSure(volume)
+    return cluster.isVerified(volume)
         ? health.promotable().or(() -> newest(node -> seen.formerReplica(node, volume).stream()))
         : newest(
             node -> seen.replicasOn(node, volume.id()).stream().filter(it -> !it.incomplete()));

@@ -2,12 +2,12 @@ package io.ashlar.controller.internal.status;
 
 import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.internal.space.Account;
-import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.CatalogLoad;
+import io.ashlar.model.ByteSizes;
 import io.ashlar.model.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -113,8 +113,8 @@ final class LimitFindings {
                 .formatted(
                     oversized.size() == 1 ? "1 volume is" : oversized.size() + " volumes are",
                     name.apply(first),
-                    ByteText.of(first.spec().sizeBytes()),
-                    ByteText.of(largestPools.get(first.spec().diskClass()))),
+                    ByteSizes.roundedUp(first.spec().sizeBytes()),
+                    ByteSizes.roundedUp(largestPools.get(first.spec().diskClass()))),
             "Its writes will wait for space before its file system is full. Add or grow disks"
                 + " before it holds that much.",
             "ashlar disk list --all-nodes",
@@ -137,8 +137,8 @@ final class LimitFindings {
             "The volumes in the pool of node %s add up to %s, and the limit is %s (%d times its size)."
                 .formatted(
                     account.id(),
-                    ByteText.of(provisioned),
-                    ByteText.of(limit),
+                    ByteSizes.roundedUp(provisioned),
+                    ByteSizes.roundedUp(limit),
                     policy.overProvisioning()),
             "At the limit it takes no new replicas. Add a disk, delete volumes, or raise the"
                 + " controller's --over-provisioning.",

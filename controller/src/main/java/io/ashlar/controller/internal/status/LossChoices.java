@@ -161,7 +161,7 @@ record LossChoices(Cluster cluster, Optional<Catalog> backups) {
    */
   private boolean hasAllKnownWrites(VolumeRecord volume, NodeId node, long reached) {
     Membership record = volume.membership();
-    return cluster.isSure(volume)
+    return cluster.isVerified(volume)
         && record.memberOn(node).filter(Member::inSync).isPresent()
         && !record.inUse()
         && record.coordinator().isEmpty()

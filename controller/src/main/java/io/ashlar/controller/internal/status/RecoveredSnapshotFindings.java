@@ -4,15 +4,14 @@ import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.ReplicaUsage;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.RecoveredSnapshots;
+import io.ashlar.model.ByteSizes;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** Reports the snapshots that lost their names in a metadata recovery, and so never expire. */
 final class RecoveredSnapshotFindings {
-  private static final double MIB = 1 << 20;
 
   private RecoveredSnapshotFindings() {}
 
@@ -53,13 +52,9 @@ final class RecoveredSnapshotFindings {
                         .filter(node -> node.containsReplicas(id))
                         .map(node -> node.getReplicasOrThrow(id)))
             .toList();
-    double mib = replicas.stream().mapToLong(ReplicaUsage::getSnapshotBytes).sum() / MIB;
+    long bytes = replicas.stream().mapToLong(ReplicaUsage::getSnapshotBytes).sum();
     return replicas.isEmpty()
         ? "No node reports how much space they hold."
-        : String.format(
-            Locale.ROOT,
-            "They hold up to %.1f %s on the reachable nodes.",
-            mib < 1024 ? mib : mib / 1024,
-            mib < 1024 ? "MiB" : "GiB");
+        : "They hold up to %s on the reachable nodes.".formatted(ByteSizes.roundedUp(bytes));
   }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.controller.internal.status;
 
-import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.internal.space.Forecast;
 import io.ashlar.controller.internal.space.Forecast.Loss;
 import io.ashlar.controller.internal.space.Ledger;
@@ -12,6 +11,7 @@ import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.ByteSizes;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.DiskClass;
 import java.util.ArrayList;
@@ -86,10 +86,10 @@ final class SpaceFindings {
                 .formatted(
                     volumeCount(volumes.size()),
                     plan.isEstimated() ? "up to " : "",
-                    ByteText.of(plan.missingBytes()),
+                    ByteSizes.roundedUp(plan.missingBytes()),
                     list(
                         missing.entrySet().stream()
-                            .map(it -> ByteText.of(it.getValue()) + " on " + it.getKey())
+                            .map(it -> ByteSizes.roundedUp(it.getValue()) + " on " + it.getKey())
                             .toList())),
             ADD_SPACE
                 + (absent ? "; or bring the unreachable node back" : "")
@@ -210,7 +210,7 @@ final class SpaceFindings {
                         .formatted(
                             anyOf(kind, worstFirst),
                             worst.name(),
-                            ByteText.of(worst.missingBytes()),
+                            ByteSizes.roundedUp(worst.missingBytes()),
                             volumeCount(worst.withoutSpace())),
                     ADD_SPACE
                         + ". Otherwise those volumes stay degraded until the "

@@ -224,7 +224,7 @@ public final class StatusService {
     return new VolumeFindings.Volume(
         new Finding.Subject(volume.id().value(), name.apply(volume)),
         health,
-        !cluster.nodes().haveSpoken() || cluster.isSure(volume),
+        !cluster.nodes().hasFirstHeartbeats() || cluster.isVerified(volume),
         space.isStalled(volume.id()),
         network.on(volume),
         causes(volume, health));

@@ -3,12 +3,12 @@ package io.ashlar.controller.internal.tenancy;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.access.Caller;
 import io.ashlar.controller.internal.ports.ClaimObjects;
-import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.controller.state.internal.ClaimTemplate;
+import io.ashlar.model.ByteSizes;
 import java.util.List;
 import java.util.Optional;
 
@@ -105,9 +105,9 @@ public record DataAccess(Optional<ClaimObjects> claims) {
           Kind.WRONG_STATE,
           "the data needs %s, but the storage quota of namespace %s counts only %s for claim %s: %s"
               + " %dMi",
-          ByteText.of(data.sizeBytes()),
+          ByteSizes.roundedUp(data.sizeBytes()),
           namespace,
-          ByteText.of(claim.sizeBytes()),
+          ByteSizes.roundedUp(claim.sizeBytes()),
           name,
           route == DataRoute.REPLACE
               ? "first expand the claim to"
@@ -140,7 +140,7 @@ public record DataAccess(Optional<ClaimObjects> claims) {
           Kind.WRONG_STATE,
           "earlier replacements have left %s in the trash, more than the storage quota of namespace"
               + " %s: have an admin run 'ashlar trash purge', or restore to a new claim",
-          ByteText.of(displacedBytes),
+          ByteSizes.roundedUp(displacedBytes),
           namespace);
     }
   }

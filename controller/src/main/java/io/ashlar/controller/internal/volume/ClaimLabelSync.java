@@ -73,7 +73,7 @@ public final class ClaimLabelSync {
   private boolean isPending(VolumeRecord volume, ClaimState claim) {
     return (hasNewLabels(volume, claim) || hasNewMetadata(volume, claim))
         && volume.visible()
-        && cluster.isSure(volume);
+        && cluster.isVerified(volume);
   }
 
   private static ClaimState labelsOf(ClaimState claim) {

@@ -57,13 +57,18 @@ public record TrashPolicy(Optional<Duration> keepDeleted, Optional<ClaimObjects>
     return outdated && keep.compareTo(KEEP_OUTDATED) < 0 ? KEEP_OUTDATED : keep;
   }
 
-  /**
-   * Whether a new volume may take the name of this one in the trash, which purges it. Kubernetes
-   * never reuses a name, so a request for that of a former claim's volume is a mistake. A volume
-   * also stays if its own parameter asks for the trash, or if it is a mirror's former primary.
-   */
+  /** Whether a new volume may take the name of this one in the trash, which purges it. */
   static boolean yieldsName(VolumeRecord volume) {
-    return TrashEntry.yields(volume)
+    return TrashEntry.yields(volume) && yieldsNameWithoutSnapshots(volume);
+  }
+
+  /**
+   * Kubernetes never reuses a name, so a request for that of a former claim's volume is a mistake.
+   * A volume also stays if its own parameter asks for the trash, or if it is a mirror's former
+   * primary.
+   */
+  static boolean yieldsNameWithoutSnapshots(VolumeRecord volume) {
+    return TrashEntry.isUnheld(volume)
         && volume.trash().orElseThrow().claim().isEmpty()
         && VolumeParameter.KEEP_DELETED.in(volume.spec().settings()).isEmpty()
         && RestoreChanges.active(volume).isEmpty();

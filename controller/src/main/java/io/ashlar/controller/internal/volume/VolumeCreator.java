@@ -122,7 +122,7 @@ final class VolumeCreator {
     VolumeRequest request = wanted.request;
     if (!TrashPolicy.yieldsName(old)
         || !old.spec().name().equals(request.name())
-        || !cluster.isSure(old)) {
+        || !cluster.isVerified(old)) {
       return false;
     }
     NewVolumeSettings settings = settings(wanted);
@@ -447,14 +447,20 @@ final class VolumeCreator {
     VolumeSpec old = existing.spec();
     VolumeRequest request = wanted.request;
     String name = request.name();
-    if (existing.trashed()) {
+    // Only its snapshots keep such a volume from giving up its name, so the refusal names those.
+    boolean keptBySnapshots =
+        existing.trashed()
+            ? TrashPolicy.yieldsNameWithoutSnapshots(existing)
+                && !existing.snapshots().all().isEmpty()
+            : existing.snapshots().sourceDeleted();
+    if (existing.trashed() && !keptBySnapshots) {
       throw new RefusedException(
           Kind.CONFLICT,
           "volume '%s' is in the trash: restore or purge it with 'ashlar trash', or use another"
               + " name",
           name);
     }
-    if (existing.snapshots().sourceDeleted()
+    if (keptBySnapshots
         && cluster.cloneSources().linkedTo(existing.id()).anyMatch(SourceLink::isKept)) {
       throw new RefusedException(
           Kind.CONFLICT,
@@ -462,14 +468,13 @@ final class VolumeCreator {
               + " them first, or use another name",
           name);
     }
-    if (existing.snapshots().sourceDeleted()
-        && existing.snapshots().all().stream().allMatch(VolumeSnapshot::hidden)) {
+    if (keptBySnapshots && existing.snapshots().all().stream().allMatch(VolumeSnapshot::hidden)) {
       throw new RefusedException(
           Kind.IN_PROGRESS,
           "volume '%s' was deleted, but its clones are still copying data from it. Retry.",
           name);
     }
-    if (existing.snapshots().sourceDeleted()) {
+    if (keptBySnapshots) {
       throw new RefusedException(
           Kind.CONFLICT,
           "volume '%s' was deleted, but %d of its snapshots remain: delete them first, or use"

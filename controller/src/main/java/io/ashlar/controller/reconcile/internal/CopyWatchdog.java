@@ -103,7 +103,7 @@ public final class CopyWatchdog {
     HealthReport health = cluster.health().of(volume);
     boolean corrupt =
         health.has(VolumeFault.Kind.DATA_LOST) || health.has(VolumeFault.Kind.CORRUPT_BLOCKS);
-    return cluster.isSure(volume)
+    return cluster.isVerified(volume)
         && !(copy.member().lastInSync() > 0 && corrupt)
         && !DivergenceGuard.keeps(
             cluster, volume, copy.member().node(), copy.member().incarnation())

@@ -60,7 +60,7 @@ public final class LineageRecorder {
         boolean holds =
             bound.map(it -> it.containsKey(id) && it.get(id).isSameClaim(claim)).orElse(true);
         if (holds
-            && cluster.isSure(volume.value())
+            && cluster.isVerified(volume.value())
             && (claim.equals(recorded.get(id)) || (budget-- > 0 && record(volume)))) {
           next.put(id, claim);
         }

@@ -66,7 +66,7 @@ public final class LinkSupervisor {
         cluster
             .volume(clone.source().orElseThrow().volume())
             .map(Versioned::value)
-            .filter(cluster::isSure);
+            .filter(cluster::isVerified);
     Step next = Step.DONE;
     for (Member member : clone.membership().members()) {
       Step step = step(volume, source, member);

@@ -41,7 +41,7 @@ public final class OwnerRecorder {
           || !recorded.get().isSameClaim(bound)
           || recorded.get().namespaceUid().equals(bound.namespaceUid())
           || !record.visible()
-          || !cluster.isSure(record)) {
+          || !cluster.isVerified(record)) {
         continue;
       }
       var _ =

@@ -2,7 +2,6 @@ package io.ashlar.controller.reconcile.internal;
 
 import io.ashlar.controller.internal.history.DeletionGate;
 import io.ashlar.controller.internal.history.RestorePoint;
-import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.TrashSpace;
@@ -13,6 +12,7 @@ import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.ByteSizes;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ public final class TrashCollector {
 
   private List<Versioned<VolumeRecord>> purgeable() {
     return cluster.volumes().cached().withTerm(TrashEntry.TERM).stream()
-        .filter(it -> cluster.isSure(it.value()) && !it.value().trash().orElseThrow().held())
+        .filter(it -> cluster.isVerified(it.value()) && !it.value().trash().orElseThrow().held())
         .sorted(Comparator.comparing(Versioned::value, TrashEntry.OLDEST_FIRST))
         .toList();
   }
@@ -98,7 +98,7 @@ public final class TrashCollector {
                 "Volume %s was purged from the trash early to free %s, because the pool of node %s"
                     + " is %d%% full and writes were about to fail.",
                 TrashEntry.displayName(volume.value()),
-                ByteText.of(bytes),
+                ByteSizes.roundedUp(bytes),
                 new PoolId(node, pool.name()),
                 100 - pool.freeBytes() * 100 / pool.totalBytes()));
       }

@@ -41,7 +41,7 @@ public final class TrashEvacuator {
 
   public void step() {
     List<Versioned<VolumeRecord>> yielding =
-        trash.yielding().stream().filter(it -> cluster.isSure(it.value())).toList();
+        trash.yielding().stream().filter(it -> cluster.isVerified(it.value())).toList();
     Set<Long> stranded = new HashSet<>();
     for (Versioned<VolumeRecord> volume : yielding) {
       Optional<Member> member = stranded(volume.value());

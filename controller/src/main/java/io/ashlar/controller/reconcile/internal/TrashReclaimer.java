@@ -1,6 +1,5 @@
 package io.ashlar.controller.reconcile.internal;
 
-import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.space.SpaceView;
 import io.ashlar.controller.internal.space.TrashSpace;
@@ -9,6 +8,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.ByteSizes;
 
 /**
  * Purges the oldest volumes in the trash of a pool that has refused a replica or the data of a live
@@ -36,7 +36,7 @@ public final class TrashReclaimer {
         return;
       }
       long bytes = trash.bytesOf(volume.value(), pool);
-      if (bytes == 0 || !cluster.isSure(volume.value())) {
+      if (bytes == 0 || !cluster.isVerified(volume.value())) {
         continue;
       }
       if (!trash.purge(volume)) {
@@ -49,7 +49,7 @@ public final class TrashReclaimer {
               "Volume %s was purged from the trash early to free %s, because the pool of node %s"
                   + " had no space for %s.",
               TrashEntry.displayName(volume.value()),
-              ByteText.of(bytes),
+              ByteSizes.roundedUp(bytes),
               pool,
               request.purpose()));
     }

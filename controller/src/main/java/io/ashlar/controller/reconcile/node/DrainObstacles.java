@@ -46,7 +46,7 @@ final class DrainObstacles {
             .filter(record -> record.operations().deleting().isEmpty())
             .filter(
                 record ->
-                    !cluster.isSure(record)
+                    !cluster.isVerified(record)
                         || DrainPolicy.remaining(cluster.nodes(), drains, record)
                                 .filter(Member::inSync)
                                 .filter(member -> cluster.nodes().isReachable(member.node()))
@@ -57,7 +57,7 @@ final class DrainObstacles {
             .filter(
                 record ->
                     !TrashEntry.yields(record)
-                        || !cluster.isSure(record)
+                        || !cluster.isVerified(record)
                         || immovable(node, drains, record).isEmpty())
             .toList();
     return unreadable(node)

@@ -73,7 +73,7 @@ public final class DrainProtection {
   }
 
   public void step() {
-    if (!cluster.nodes().haveSpoken()) {
+    if (!cluster.nodes().hasFirstHeartbeats()) {
       return;
     }
     Set<NodeId> guarded = guards.nodes();

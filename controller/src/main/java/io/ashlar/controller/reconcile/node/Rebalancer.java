@@ -324,7 +324,7 @@ public final class Rebalancer {
 
   private boolean isSettled(VolumeRecord volume) {
     List<Member> members = volume.membership().members();
-    return cluster.isSure(volume)
+    return cluster.isVerified(volume)
         && volume.operations().none()
         && !volume.needsSource()
         && volume.membership().rollback() == 0

@@ -2,10 +2,10 @@ package io.ashlar.node.internal.health;
 
 import io.ashlar.control.v1.Disk;
 import io.ashlar.control.v1.HostShortage;
+import io.ashlar.model.ByteSizes;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -19,9 +19,9 @@ public record NewDiskNotes(HostSpace host) implements UnaryOperator<Disk> {
       noted.addNotes(
           ("%s of the disk's %s can hold data. The rest is reserved for garbage collection and the"
                   + " index: about half a GiB, and a sixth of the remainder.")
-              .formatted(size(disk.getFreeBytes()), size(whole.size())));
+              .formatted(ByteSizes.text(disk.getFreeBytes()), ByteSizes.text(whole.size())));
     } catch (IOException unreadable) {
-      noted.addNotes(size(disk.getFreeBytes()) + " of the disk can hold data.");
+      noted.addNotes(ByteSizes.text(disk.getFreeBytes()) + " of the disk can hold data.");
     }
     Optional<HostShortage> shortage = host.shortage(path);
     if (shortage.isPresent()) {
@@ -34,11 +34,5 @@ public record NewDiskNotes(HostSpace host) implements UnaryOperator<Disk> {
           "Warning: the file is on a tmpfs, so its data is lost when the machine stops.");
     }
     return noted.build();
-  }
-
-  private static String size(long bytes) {
-    return bytes < 1L << 30
-        ? (bytes >> 20) + " MiB"
-        : String.format(Locale.ROOT, "%.1f GiB", bytes / (double) (1L << 30));
   }
 }

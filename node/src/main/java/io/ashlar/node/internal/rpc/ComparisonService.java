@@ -1,5 +1,6 @@
 package io.ashlar.node.internal.rpc;
 
+import io.ashlar.control.ComparisonMapping;
 import io.ashlar.control.v1.internal.CompareRequest;
 import io.ashlar.control.v1.internal.ComparisonCheckpoint;
 import io.ashlar.control.v1.internal.ReplicaComparisonGrpc;

@@ -12,6 +12,7 @@ import io.ashlar.protocol.io.WritePipeline;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.snapshot.SnapshotPath;
 import io.ashlar.protocol.state.CoordinatorContext;
+import io.ashlar.wire.internal.Comparison;
 import io.ashlar.wire.internal.Sweep;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -136,7 +137,9 @@ public final class ReplicaComparison {
       rounds.put(
           from,
           new Round(
-              context, members, id -> new Sweep.Compare(id, epoch, from, windowExtents, views)));
+              context,
+              members,
+              id -> new Comparison.Compare(id, epoch, from, windowExtents, views)));
       return;
     }
     for (long extent : suspects.stream().limit(DESCRIBES_MAX).toList()) {
@@ -194,15 +197,16 @@ public final class ReplicaComparison {
 
   private void resizeWindow(long tookNanos) {
     if (tookNanos < WINDOW_NANOS / 2) {
-      windowExtents = Math.min(Sweep.Compare.EXTENTS_MAX, windowExtents * 2);
+      windowExtents = Math.min(Comparison.Compare.EXTENTS_MAX, windowExtents * 2);
     } else if (tookNanos > WINDOW_NANOS * 2) {
       windowExtents = Math.max(WINDOW_EXTENTS_MIN, windowExtents / 2);
     }
   }
 
   private boolean findSuspects() {
-    List<Sweep.Compared> all = rounds.firstEntry().getValue().responses(Sweep.Compared.class);
-    long end = all.stream().mapToLong(Sweep.Compared::end).min().orElse(0);
+    List<Comparison.Compared> all =
+        rounds.firstEntry().getValue().responses(Comparison.Compared.class);
+    long end = all.stream().mapToLong(Comparison.Compared::end).min().orElse(0);
     if (end <= progress.cursor()) {
       return false;
     }
@@ -211,7 +215,7 @@ public final class ReplicaComparison {
     for (long group : groups) {
       Long first = all.getFirst().digests().get(group);
       if (all.stream().anyMatch(each -> !Objects.equals(first, each.digests().get(group)))) {
-        for (int i = 0; i < Sweep.Compared.GROUP_EXTENTS; i++) {
+        for (int i = 0; i < Comparison.Compared.GROUP_EXTENTS; i++) {
           suspects.add(group + i);
         }
       }

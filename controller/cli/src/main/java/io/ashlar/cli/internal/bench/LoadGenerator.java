@@ -18,6 +18,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 
 /**
  * Overwrites a blank device and measures it, with direct I/O and a thread for each request in
@@ -94,7 +96,7 @@ public final class LoadGenerator {
   /** The time includes a final flush. */
   private BenchResult measure(Workload workload, LongPredicate continues)
       throws IOException, InterruptedException {
-    Latencies latencies = new Latencies();
+    Histogram latencies = new ConcurrentHistogram(/* numberOfSignificantValueDigits= */ 2);
     AtomicLong requests = new AtomicLong();
     Callable<Void> worker =
         () -> {
@@ -110,18 +112,18 @@ public final class LoadGenerator {
       throw new IOException(failed.getCause().getMessage(), failed);
     }
     check("flush", FileDescriptorIo.fdatasync(fd));
-    double rate = latencies.count() * 1e9 / (System.nanoTime() - begun);
+    double rate = latencies.getTotalCount() * 1e9 / (System.nanoTime() - begun);
     return new BenchResult(
         workload.title,
         Math.round(rate),
         Math.round(rate * workload.bytes),
-        latencies.percentileMicros(50),
-        latencies.percentileMicros(99),
+        Math.round(latencies.getValueAtPercentile(50) / 1e3),
+        Math.round(latencies.getValueAtPercentile(99) / 1e3),
         "");
   }
 
   private void work(
-      Workload workload, AtomicLong requests, LongPredicate continues, Latencies latencies)
+      Workload workload, AtomicLong requests, LongPredicate continues, Histogram latencies)
       throws IOException {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     byte[] incompressible = new byte[workload.bytes];
@@ -144,7 +146,7 @@ public final class LoadGenerator {
       if (workload == Workload.COMMIT) {
         check("flush", FileDescriptorIo.fdatasync(fd));
       }
-      latencies.add(System.nanoTime() - begun);
+      latencies.recordValue(System.nanoTime() - begun);
     }
   }
 

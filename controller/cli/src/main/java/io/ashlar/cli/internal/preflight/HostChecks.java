@@ -1,7 +1,7 @@
 package io.ashlar.cli.internal.preflight;
 
-import io.ashlar.cli.internal.view.Sizes;
 import io.ashlar.internal.memory.MemoryFileSystems;
+import io.ashlar.model.ByteSizes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -110,9 +110,9 @@ public final class HostChecks {
         HOST,
         "space",
         forPool >= DEFAULT_POOL_BYTES,
-        Sizes.text(free)
+        ByteSizes.text(free)
             + " free in the data directory, of which a pool can take "
-            + Sizes.text(forPool),
+            + ByteSizes.text(forPool),
         "The default pool file needs 10 GiB, and 15% of the file system plus 5 GiB should stay"
             + " free. Use a smaller pool file, or a blank disk.");
   }

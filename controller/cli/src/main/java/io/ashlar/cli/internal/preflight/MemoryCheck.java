@@ -1,7 +1,7 @@
 package io.ashlar.cli.internal.preflight;
 
-import io.ashlar.cli.internal.view.Sizes;
 import io.ashlar.internal.memory.NodeSizing;
+import io.ashlar.model.ByteSizes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,9 +57,9 @@ final class MemoryCheck {
         needed <= heap,
         "%s of disks need a heap of %s before snapshots; the default is up to %s"
             .formatted(
-                Sizes.text(disks.stream().mapToLong(Long::longValue).sum()),
-                Sizes.text(needed),
-                Sizes.text(heap)),
+                ByteSizes.text(disks.stream().mapToLong(Long::longValue).sum()),
+                ByteSizes.text(needed),
+                ByteSizes.text(heap)),
         "To use all disks, " + NodeSizing.remedy(needed) + ".");
   }
 }

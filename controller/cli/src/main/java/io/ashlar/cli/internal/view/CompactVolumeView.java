@@ -1,6 +1,7 @@
 package io.ashlar.cli.internal.view;
 
 import io.ashlar.cli.internal.client.generated.Volume;
+import io.ashlar.model.ByteSizes;
 import java.util.List;
 
 /** Volumes by claim, without the generated names and ids that would overflow a screen. */
@@ -14,9 +15,9 @@ public final class CompactVolumeView implements View<Volume> {
   public List<String> row(Volume volume) {
     return List.of(
         VolumeView.displayName(volume),
-        Sizes.text(volume.sizeBytes()),
-        Sizes.text(volume.usedBytes()),
-        Sizes.text(volume.storedBytes()),
+        ByteSizes.text(volume.sizeBytes()),
+        Sizes.ifKnown(volume.usedBytes()),
+        Sizes.ifKnown(volume.storedBytes()),
         volume.state().text(),
         ReplicaCounts.of(volume).ratio(),
         volume.node().orElse("-"),

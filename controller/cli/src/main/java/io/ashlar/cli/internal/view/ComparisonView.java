@@ -4,6 +4,7 @@ import io.ashlar.cli.internal.client.generated.ComparisonState;
 import io.ashlar.cli.internal.client.generated.DifferingReplica;
 import io.ashlar.cli.internal.client.generated.ReplicaComparison;
 import io.ashlar.cli.internal.client.generated.ReplicaDifference;
+import io.ashlar.model.ByteSizes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,9 +24,10 @@ public final class ComparisonView {
             .orElse(compared ? "never found identical" : "not compared yet"));
     comparison
         .unreadableBytes()
-        .ifPresent(bytes -> lines.add(Sizes.text(bytes) + " skipped: an index is corrupt there"));
+        .ifPresent(
+            bytes -> lines.add(ByteSizes.text(bytes) + " skipped: an index is corrupt there"));
     if (comparison.state().is(ComparisonState.RUNNING)) {
-      lines.add("comparing: " + Sizes.text(comparison.doneBytes()) + " done");
+      lines.add("comparing: " + Sizes.ifKnown(comparison.doneBytes()) + " done");
     } else if (comparison.state().is(ComparisonState.REPAIRING)) {
       lines.add("a difference is being repaired");
     } else if (comparison.state().is(ComparisonState.PENDING)) {

@@ -5,6 +5,7 @@ import io.ashlar.cli.internal.client.generated.Diagnosis;
 import io.ashlar.cli.internal.client.generated.DiskLatency;
 import io.ashlar.cli.internal.client.generated.Measurement;
 import io.ashlar.cli.internal.client.generated.ReplicaLatency;
+import io.ashlar.model.ByteSizes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,7 @@ public final class DiagnosisView {
   }
 
   private String throughput(long bytes) {
-    return Sizes.text(perSecond(bytes)) + "/s";
+    return ByteSizes.text(perSecond(bytes)) + "/s";
   }
 
   private static String oldest(long nanos) {

@@ -1,6 +1,7 @@
 package io.ashlar.cli.internal.view;
 
 import io.ashlar.cli.internal.client.generated.Disk;
+import io.ashlar.model.ByteSizes;
 import java.util.List;
 
 /** Disks as text. */
@@ -23,8 +24,8 @@ public final class DiskView implements View<Disk> {
         disk.node(),
         Tables.orDash(disk.id()),
         disk.state().text(),
-        Sizes.text(disk.totalBytes()),
-        Sizes.text(disk.freeBytes()),
+        ByteSizes.text(disk.totalBytes()),
+        ByteSizes.text(disk.freeBytes()),
         Long.toString(disk.shards()),
         Tables.orDash(disk.diskClass().orElse("")),
         disk.path(),

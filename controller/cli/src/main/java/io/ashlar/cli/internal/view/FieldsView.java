@@ -2,6 +2,7 @@ package io.ashlar.cli.internal.view;
 
 import io.ashlar.cli.internal.client.binding.ApiObject;
 import io.ashlar.cli.internal.client.binding.Document;
+import io.ashlar.model.ByteSizes;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -34,7 +35,7 @@ abstract class FieldsView<T extends ApiObject> implements View<T> {
   }
 
   static String size(long bytes) {
-    return bytes == 0 ? "" : Sizes.text(bytes);
+    return bytes == 0 ? "" : ByteSizes.text(bytes);
   }
 
   static String flag(boolean set) {

@@ -2,6 +2,7 @@ package io.ashlar.cli.internal.view;
 
 import io.ashlar.cli.internal.client.generated.FileInfo;
 import io.ashlar.internal.text.RawPaths;
+import io.ashlar.model.ByteSizes;
 import java.util.List;
 
 /** The files of a backup or snapshot as text. */
@@ -22,7 +23,7 @@ public final class FileView extends FieldsView<FileInfo> {
     return List.of(
         "%04o".formatted(file.mode()),
         file.uid() + ":" + file.gid(),
-        file.type().equals("file") ? Sizes.text(file.sizeBytes()) : "",
+        file.type().equals("file") ? ByteSizes.text(file.sizeBytes()) : "",
         file.modifiedAt(),
         Terminal.printable(RawPaths.decode(file.name() + suffix)));
   }

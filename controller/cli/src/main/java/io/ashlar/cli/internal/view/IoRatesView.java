@@ -1,5 +1,6 @@
 package io.ashlar.cli.internal.view;
 
+import io.ashlar.model.ByteSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +28,7 @@ public final class IoRatesView implements View<IoRates> {
     List<String> cells = new ArrayList<>(List.of(rates.volume(), rates.node()));
     for (IoRates.Rate rate : List.of(rates.read(), rates.write())) {
       cells.add(Long.toString(Math.round(rate.iops())));
-      cells.add(Sizes.text(rate.bytesPerSecond()));
+      cells.add(ByteSizes.text(rate.bytesPerSecond()));
       cells.add(latency(rate));
     }
     cells.add(latency(rates.flush()));

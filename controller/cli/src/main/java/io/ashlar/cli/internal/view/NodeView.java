@@ -4,6 +4,7 @@ import io.ashlar.cli.internal.client.generated.Node;
 import io.ashlar.cli.internal.client.generated.PeerLink;
 import io.ashlar.cli.internal.client.generated.Pool;
 import io.ashlar.cli.internal.client.generated.Scheduling;
+import io.ashlar.model.ByteSizes;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
@@ -76,7 +77,7 @@ public final class NodeView implements View<Node> {
   }
 
   private static String poolSum(Node node, ToLongFunction<Pool> bytes) {
-    return Sizes.text(node.pools().stream().mapToLong(bytes).sum());
+    return ByteSizes.text(node.pools().stream().mapToLong(bytes).sum());
   }
 
   @Override
@@ -93,15 +94,15 @@ public final class NodeView implements View<Node> {
           "Pool " + pool.name(),
           "%s, %s free%s%s"
               .formatted(
-                  Sizes.text(pool.totalBytes()),
-                  Sizes.text(pool.freeBytes()),
+                  ByteSizes.text(pool.totalBytes()),
+                  ByteSizes.text(pool.freeBytes()),
                   pool.reservedBytes()
                       .map(it -> ", " + Sizes.used(pool.totalBytes(), pool.freeBytes(), it))
                       .orElse(""),
                   pool.failed() ? ", failed" : ""));
     }
     lines.add(
-        "Copies", node.copies() + ", " + Sizes.text(node.provisionedBytes()) + " provisioned");
+        "Copies", node.copies() + ", " + ByteSizes.text(node.provisionedBytes()) + " provisioned");
     node.disks()
         .orElse(List.of())
         .forEach(

@@ -1,5 +1,6 @@
 package io.ashlar.cli.internal.view;
 
+import io.ashlar.model.ByteSizes;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -63,10 +64,10 @@ public final class ProgressLine implements AutoCloseable {
     String line =
         withBar(
             (double) doneBytes / Math.max(1, totalBytes),
-            "%s %s of %s".formatted(label, Sizes.text(doneBytes), Sizes.text(totalBytes)));
+            "%s %s of %s".formatted(label, ByteSizes.text(doneBytes), ByteSizes.text(totalBytes)));
     show(
         line
-            + (rate > 0 ? ", " + Sizes.text((long) rate) + "/s" : "")
+            + (rate > 0 ? ", " + ByteSizes.text((long) rate) + "/s" : "")
             + eta(totalBytes - doneBytes, rate));
   }
 

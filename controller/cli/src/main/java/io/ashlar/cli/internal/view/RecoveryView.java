@@ -2,6 +2,7 @@ package io.ashlar.cli.internal.view;
 
 import io.ashlar.cli.internal.client.generated.RecoveryPlan;
 import io.ashlar.cli.internal.client.generated.RecoveryVolume;
+import io.ashlar.model.ByteSizes;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -17,7 +18,7 @@ public final class RecoveryView implements View<RecoveryVolume> {
     return List.of(
         label(volume),
         volume.id(),
-        Sizes.text(volume.sizeBytes()),
+        ByteSizes.text(volume.sizeBytes()),
         Long.toString(volume.snapshots()),
         join(volume.nodes()),
         volume.state().text());

@@ -4,6 +4,7 @@ import io.ashlar.cli.internal.client.generated.Copy;
 import io.ashlar.cli.internal.client.generated.CopyResync;
 import io.ashlar.cli.internal.client.generated.CopyState;
 import io.ashlar.cli.internal.client.generated.Volume;
+import io.ashlar.model.ByteSizes;
 
 /** The progress line of a volume whose replicas are being resynced. */
 public final class ResyncProgress {
@@ -38,9 +39,10 @@ public final class ResyncProgress {
 
   /** The bytes left and, once it is known, the time and the rate, each after a comma. */
   static String remainder(long leftBytes, long rate, long secondsLeft) {
-    String line = ", " + Sizes.text(leftBytes) + " left";
+    String line = ", " + ByteSizes.text(leftBytes) + " left";
     return rate == 0
         ? line
-        : line + ", about %s at %s/s".formatted(ProgressLine.time(secondsLeft), Sizes.text(rate));
+        : line
+            + ", about %s at %s/s".formatted(ProgressLine.time(secondsLeft), ByteSizes.text(rate));
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.cli.internal.view;
 
 import io.ashlar.cli.internal.client.generated.Snapshot;
+import io.ashlar.model.ByteSizes;
 import java.util.List;
 
 /** Snapshots as text. */
@@ -16,10 +17,10 @@ public final class SnapshotView implements View<Snapshot> {
         snapshot.name(),
         snapshot.id(),
         volume(snapshot),
-        Sizes.text(snapshot.sizeBytes()),
+        ByteSizes.text(snapshot.sizeBytes()),
         snapshot.created(),
         Claims.nameOr(snapshot.claim(), "-"),
-        Sizes.text(snapshot.reclaimableBytes()));
+        Sizes.ifKnown(snapshot.reclaimableBytes()));
   }
 
   private static String volume(Snapshot snapshot) {
@@ -32,11 +33,11 @@ public final class SnapshotView implements View<Snapshot> {
         .add("Name", snapshot.name())
         .add("Id", snapshot.id())
         .add("Volume", volume(snapshot))
-        .add("Size", Sizes.text(snapshot.sizeBytes()))
+        .add("Size", ByteSizes.text(snapshot.sizeBytes()))
         .add(
             "Reclaimable",
             snapshot.reclaimableBytes().isPresent()
-                ? Sizes.text(snapshot.reclaimableBytes()) + " per replica"
+                ? Sizes.ifKnown(snapshot.reclaimableBytes()) + " per replica"
                 : "not measured yet")
         .add("Created", snapshot.created())
         .text();

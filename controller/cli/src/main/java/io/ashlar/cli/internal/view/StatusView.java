@@ -8,6 +8,7 @@ import io.ashlar.cli.internal.client.generated.FindingAction;
 import io.ashlar.cli.internal.client.generated.FindingVolume;
 import io.ashlar.cli.internal.client.generated.NodeCounts;
 import io.ashlar.cli.internal.client.generated.Status;
+import io.ashlar.model.ByteSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -55,9 +56,9 @@ public final class StatusView {
             "Capacity",
             "%s free of %s, %s provisioned"
                 .formatted(
-                    Sizes.text(capacity.freeBytes()),
-                    Sizes.text(capacity.totalBytes()),
-                    Sizes.text(capacity.provisionedBytes())));
+                    ByteSizes.text(capacity.freeBytes()),
+                    ByteSizes.text(capacity.totalBytes()),
+                    ByteSizes.text(capacity.provisionedBytes())));
     if (capacity.reservedBytes().isPresent()) {
       details.add(
           "Used",
@@ -70,9 +71,9 @@ public final class StatusView {
             "Class " + each.name(),
             "%s free of %s, %s provisioned, on %d of %d nodes"
                 .formatted(
-                    Sizes.text(each.freeBytes()),
-                    Sizes.text(each.totalBytes()),
-                    Sizes.text(each.provisionedBytes()),
+                    ByteSizes.text(each.freeBytes()),
+                    ByteSizes.text(each.totalBytes()),
+                    ByteSizes.text(each.provisionedBytes()),
                     each.nodes(),
                     nodes.total()));
       }

@@ -2,6 +2,7 @@ package io.ashlar.cli.internal.view;
 
 import io.ashlar.cli.internal.client.generated.BoundVolume;
 import io.ashlar.cli.internal.client.generated.TrashedVolume;
+import io.ashlar.model.ByteSizes;
 import java.util.List;
 
 /** The volumes in the trash as text. */
@@ -15,8 +16,8 @@ public final class TrashView implements View<TrashedVolume> {
   public List<String> row(TrashedVolume volume) {
     return List.of(
         displayName(volume),
-        Sizes.text(volume.sizeBytes()),
-        volume.storedBytes().map(Sizes::text).orElse("-"),
+        ByteSizes.text(volume.sizeBytes()),
+        volume.storedBytes().map(ByteSizes::text).orElse("-"),
         Long.toString(volume.snapshots()),
         volume.deleted(),
         volume.expires().orElse("held"),

@@ -4,6 +4,7 @@ import io.ashlar.cli.internal.client.generated.Copy;
 import io.ashlar.cli.internal.client.generated.FileSystemUse;
 import io.ashlar.cli.internal.client.generated.Volume;
 import io.ashlar.cli.internal.client.generated.VolumeShare;
+import io.ashlar.model.ByteSizes;
 import java.util.List;
 import java.util.Map;
 
@@ -19,15 +20,18 @@ public final class VolumeView implements View<Volume> {
     return List.of(
         volume.name(),
         volume.id(),
-        Sizes.text(volume.sizeBytes()),
+        ByteSizes.text(volume.sizeBytes()),
         volume.state().text(),
         ReplicaCounts.of(volume).ratio(),
         Tables.orDash(
             String.join(",", volume.attachedNodes().orElse(volume.node().stream().toList()))),
         Claims.nameOr(volume.claim(), "-"),
-        Sizes.text(volume.usedBytes()),
-        Sizes.text(volume.storedBytes())
-            + volume.link().map(it -> " + " + Sizes.text(it.sharedBytes()) + " shared").orElse(""));
+        Sizes.ifKnown(volume.usedBytes()),
+        Sizes.ifKnown(volume.storedBytes())
+            + volume
+                .link()
+                .map(it -> " + " + ByteSizes.text(it.sharedBytes()) + " shared")
+                .orElse(""));
   }
 
   /** NAMESPACE/CLAIM if the volume has a claim, else its name. */
@@ -45,7 +49,7 @@ public final class VolumeView implements View<Volume> {
         new Details()
             .add("Name", volume.name())
             .add("Id", volume.id())
-            .add("Size", Sizes.text(volume.sizeBytes()));
+            .add("Size", ByteSizes.text(volume.sizeBytes()));
     addUsage(volume, lines);
     lines.add("State", volume.state() + " (" + volume.message() + ")");
     volume.faults().forEach(fault -> lines.add("Fault", fault.kind() + ": " + fault.detail()));
@@ -89,9 +93,9 @@ public final class VolumeView implements View<Volume> {
       lines.add("Pods", pods(volume));
     }
     if (volume.usedBytes().isPresent()) {
-      lines.add("Used", Sizes.text(volume.usedBytes()));
-      lines.add("Stored", Sizes.text(volume.storedBytes()) + " per replica");
-      lines.add("In snapshots", Sizes.text(volume.snapshotBytes()));
+      lines.add("Used", Sizes.ifKnown(volume.usedBytes()));
+      lines.add("Stored", Sizes.ifKnown(volume.storedBytes()) + " per replica");
+      lines.add("In snapshots", Sizes.ifKnown(volume.snapshotBytes()));
     }
     volume
         .link()
@@ -102,7 +106,7 @@ public final class VolumeView implements View<Volume> {
                   "Shared",
                   "up to %s on %s"
                       .formatted(
-                          Sizes.text(link.sharedBytes()), String.join(", ", link.sharedOn())));
+                          ByteSizes.text(link.sharedBytes()), String.join(", ", link.sharedOn())));
             });
   }
 
@@ -132,8 +136,8 @@ public final class VolumeView implements View<Volume> {
   static String describe(FileSystemUse use) {
     return "%s of %s and %d of %d inodes used"
         .formatted(
-            Sizes.text(use.usedBytes()),
-            Sizes.text(use.usedBytes() + use.availableBytes()),
+            ByteSizes.text(use.usedBytes()),
+            ByteSizes.text(use.usedBytes() + use.availableBytes()),
             use.usedInodes(),
             use.usedInodes() + use.freeInodes());
   }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,13 +31,5 @@ final class LoadGeneratorTest {
     assertThatThrownBy(() -> LoadGenerator.run(device, Duration.ZERO, _ -> {}))
         .hasMessageContaining("holds data");
     assertThat(Files.readAllBytes(device)).isEqualTo(written);
-  }
-
-  @Test
-  void percentilesAreWithinTwoPercent() {
-    Latencies latencies = new Latencies();
-    LongStream.rangeClosed(1, 1_000).forEach(micros -> latencies.add(micros * 1_000));
-    assertThat(latencies.percentileMicros(50)).isBetween(490L, 510L);
-    assertThat(latencies.percentileMicros(99)).isBetween(970L, 1_010L);
   }
 }

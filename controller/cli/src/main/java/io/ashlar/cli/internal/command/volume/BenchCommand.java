@@ -15,7 +15,6 @@ import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.command.VolumeParameters;
 import io.ashlar.cli.internal.view.ProgressLine;
-import io.ashlar.cli.internal.view.Sizes;
 import io.ashlar.cli.internal.view.Tables;
 import io.ashlar.cli.internal.view.Terminal;
 import io.ashlar.model.ByteSizes;
@@ -227,7 +226,7 @@ public final class BenchCommand extends Verb {
           List.of(
               it.workload(),
               Long.toString(it.iops()),
-              Sizes.text(it.bytesPerSecond()) + "/s",
+              ByteSizes.text(it.bytesPerSecond()) + "/s",
               millis(it.p50Micros()),
               millis(it.p99Micros())));
       if (!it.bottleneck().isEmpty()) {

@@ -2,8 +2,8 @@ package io.ashlar.cli.internal.command.volume;
 
 import io.ashlar.cli.internal.client.generated.FileInfo;
 import io.ashlar.cli.internal.client.generated.RestorePoint;
-import io.ashlar.cli.internal.view.Sizes;
 import io.ashlar.cli.internal.view.Tables;
+import io.ashlar.model.ByteSizes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,7 +71,7 @@ final class FileVersions {
               it.kind(),
               it.name(),
               it.change(),
-              it.sizeBytes() == null ? "-" : Sizes.text(it.sizeBytes()),
+              it.sizeBytes() == null ? "-" : ByteSizes.text(it.sizeBytes()),
               it.modifiedAt() == null ? "-" : it.modifiedAt()));
     }
     return Tables.aligned(rows);

@@ -6,8 +6,8 @@ import io.ashlar.cli.internal.client.binding.Call;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Volume;
 import io.ashlar.cli.internal.command.Deletion;
-import io.ashlar.cli.internal.view.Sizes;
 import io.ashlar.cli.internal.view.VolumeView;
+import io.ashlar.model.ByteSizes;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -52,6 +52,6 @@ final class VolumeDelete extends Deletion<Volume> {
   @Override
   protected String describe(Volume found) {
     return "volume %s of %s (%s)"
-        .formatted(VolumeView.displayName(found), Sizes.text(found.sizeBytes()), found.id());
+        .formatted(VolumeView.displayName(found), ByteSizes.text(found.sizeBytes()), found.id());
   }
 }

@@ -10,9 +10,9 @@ import io.ashlar.cli.internal.command.PodPaths;
 import io.ashlar.cli.internal.command.RemoteFiles;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.ProgressLine;
-import io.ashlar.cli.internal.view.Sizes;
 import io.ashlar.cli.internal.view.Tables;
 import io.ashlar.internal.text.RawPaths;
+import io.ashlar.model.ByteSizes;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -91,7 +91,7 @@ final class VolumeDiff extends Verb {
       rows.add(
           List.of(
               it.change(),
-              it.type().equals("file") ? Sizes.text(it.sizeBytes()) : "-",
+              it.type().equals("file") ? ByteSizes.text(it.sizeBytes()) : "-",
               it.modifiedAt(),
               RawPaths.decode(it.path()) + (slash ? "/" : "")));
     }

@@ -1,4 +1,4 @@
-package io.ashlar.controller.nodes;
+package io.ashlar.control;
 
 import io.ashlar.control.v1.internal.ComparedReplica;
 import io.ashlar.control.v1.internal.ComparisonCheckpoint;
@@ -6,10 +6,10 @@ import io.ashlar.model.internal.ComparisonProgress;
 import io.ashlar.model.internal.ComparisonProgress.Side;
 
 /** Converts a comparison's progress to and from the control protocol. */
-final class ComparisonMapping {
+public final class ComparisonMapping {
   private ComparisonMapping() {}
 
-  static ComparisonCheckpoint message(ComparisonProgress progress) {
+  public static ComparisonCheckpoint message(ComparisonProgress progress) {
     ComparisonCheckpoint.Builder message =
         ComparisonCheckpoint.newBuilder()
             .setId(progress.id())
@@ -27,7 +27,7 @@ final class ComparisonMapping {
     return message.build();
   }
 
-  static ComparisonProgress progress(ComparisonCheckpoint message) {
+  public static ComparisonProgress progress(ComparisonCheckpoint message) {
     return new ComparisonProgress(
         message.getId(),
         message.getCursor(),
