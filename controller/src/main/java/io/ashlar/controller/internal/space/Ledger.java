@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -50,6 +51,7 @@ public final class Ledger {
     final List<Claim> claims = new ArrayList<>();
     long provisionedBytes;
     int copies;
+    final Map<VolumeId, Long> committed = new HashMap<>();
     long committedBytes;
     long trashBytes;
   }
@@ -143,10 +145,16 @@ public final class Ledger {
         pool.trashBytes += trashBytes(volume, member, footprint.orElse(Footprint.EMPTY));
         pool.copies++;
         if (footprint.isPresent() && member.state() != ReplicaState.FAILED) {
-          copyClaim(volume, member, footprint(volume, member)).ifPresent(pool.claims::add);
+          Optional<Claim> copy = copyClaim(volume, member, footprint(volume, member));
+          copy.ifPresent(pool.claims::add);
           fillClaim(volume, member, footprint.get(), restoring).ifPresent(pool.claims::add);
           rollbackClaim(volume, member, footprint.get()).ifPresent(pool.claims::add);
-          pool.committedBytes += committedBytes(volume, footprint.get());
+          // A replica that its node does not report and that nothing fills may be gone for good.
+          if (copy.isPresent() || sizes.of(member, volume.id()).isPresent()) {
+            long bytes = committedBytes(volume, footprint.get());
+            pool.committed.merge(volume.id(), bytes, Long::sum);
+            pool.committedBytes += bytes;
+          }
         }
       }
     }
@@ -184,7 +192,7 @@ public final class Ledger {
         pool.copies--;
         if (footprint != null && member.state() != ReplicaState.FAILED) {
           pool.claims.removeIf(claim -> claim.volume().id().equals(id));
-          pool.committedBytes -= committedBytes(volume, footprint);
+          pool.committedBytes -= Objects.requireNonNullElse(pool.committed.remove(id), 0L);
         }
       }
     }

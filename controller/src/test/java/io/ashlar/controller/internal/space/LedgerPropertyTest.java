@@ -185,6 +185,33 @@ final class LedgerPropertyTest {
   }
 
   @Test
+  void replicasThatABlankNodeLostDoNotCostItANewCopy() {
+    int admitted = 0;
+    for (int seed = 0; seed < SEEDS; seed++) {
+      World world = new World(seed, false);
+      NodeId blank = world.totals.keySet().iterator().next();
+      world.held.get(blank).clear();
+      for (VolumeRecord volume : List.copyOf(world.volumes.values())) {
+        if (world.place(volume, true).equals(Optional.of(blank))) {
+          admitted++;
+          Member added = new Member(1, blank, "default", 1, ReplicaState.EMPTY, 0, 0);
+          world.volumes.put(volume.id(), volume.adding(added));
+          world.held.get(blank).put(volume.id(), 0L);
+        }
+      }
+      Ledger ledger = world.ledger(true);
+      for (Account account : ledger.accounts()) {
+        if (account.node().id().equals(blank)) {
+          assertThat(Overdraft.of(ledger, account, _ -> true).victims())
+              .as("seed %d", seed)
+              .isEmpty();
+        }
+      }
+    }
+    assertThat(admitted).isGreaterThan(SEEDS / 2);
+  }
+
+  @Test
   void abandoningSparesGoodReplicasAndEndsTheShortage() {
     int abandoned = 0;
     for (int seed = 0; seed < SEEDS; seed++) {
