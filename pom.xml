@@ -18,10 +18,12 @@
 
   <modules>
     <module>.mvn/picocli</module>
-    <module>replication</module>
+    <module>replication/common</module>
+    <module>replication/backup</module>
+    <module>replication/engine</module>
     <module>replication/server</module>
     <module>csi-proto</module>
-    <module>controller</module>
+    <module>controller/daemon</module>
     <module>controller/cli</module>
     <module>node</module>
     <module>sanity-tests</module>
@@ -128,12 +130,34 @@
       </dependency>
       <dependency>
         <groupId>io.ashlar</groupId>
-        <artifactId>replication</artifactId>
+        <artifactId>common</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.ashlar</groupId>
-        <artifactId>replication</artifactId>
+        <artifactId>common</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.ashlar</groupId>
+        <artifactId>backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ashlar</groupId>
+        <artifactId>backup</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.ashlar</groupId>
+        <artifactId>engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ashlar</groupId>
+        <artifactId>engine</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>replication</artifactId>
+      <artifactId>common</artifactId>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>

@@ -20,7 +20,11 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>replication</artifactId>
+      <artifactId>engine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>backup</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
@@ -67,7 +71,13 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>replication</artifactId>
+      <artifactId>common</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>engine</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

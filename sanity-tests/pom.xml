@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>replication</artifactId>
+      <artifactId>common</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -21,7 +21,7 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>replication</artifactId>
+      <artifactId>backup</artifactId>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
@@ -62,7 +62,7 @@
                 <argument>-cp</argument>
                 <classpath/>
                 <argument>${project.basedir}/src/build/java/io/ashlar/cli/generator/ClientGenerator.java</argument>
-                <argument>${project.basedir}/../src/main/resources/io/ashlar/controller/api</argument>
+                <argument>${project.basedir}/../daemon/src/main/resources/io/ashlar/controller/api</argument>
                 <argument>${project.build.directory}/generated-sources/openapi</argument>
               </arguments>
               <sourceRoot>${project.build.directory}/generated-sources/openapi</sourceRoot>

@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>replication</artifactId>
+      <artifactId>common</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>

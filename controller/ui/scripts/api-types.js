@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import openapiTS, { astToString } from "openapi-typescript";
 import { parse } from "yaml";
 
-const folder = "../src/main/resources/io/ashlar/controller/api";
+const folder = "../daemon/src/main/resources/io/ashlar/controller/api";
 const parts = readdirSync(folder)
   .filter((name) => name.endsWith(".yaml"))
   .map((name) => parse(readFileSync(`${folder}/${name}`, "utf8")));

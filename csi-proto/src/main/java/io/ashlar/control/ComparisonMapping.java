@@ -1,9 +1,9 @@
 package io.ashlar.control;
 
-import io.ashlar.control.v1.internal.ComparedReplica;
-import io.ashlar.control.v1.internal.ComparisonCheckpoint;
-import io.ashlar.model.internal.ComparisonProgress;
-import io.ashlar.model.internal.ComparisonProgress.Side;
+import io.ashlar.control.v1.ComparedReplica;
+import io.ashlar.control.v1.ComparisonCheckpoint;
+import io.ashlar.model.ComparisonProgress;
+import io.ashlar.model.ComparisonProgress.Side;
 
 /** Converts a comparison's progress to and from the control protocol. */
 public final class ComparisonMapping {

@@ -3,21 +3,21 @@ package io.ashlar.control;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.model.Attachment;
+import io.ashlar.model.CloneLink;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.Durability;
+import io.ashlar.model.Durability.Departure;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
+import io.ashlar.model.MultiAttachment;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.RollbackProgress;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.CloneLink;
-import io.ashlar.model.internal.Durability;
-import io.ashlar.model.internal.Durability.Departure;
-import io.ashlar.model.internal.MultiAttachment;
-import io.ashlar.model.internal.RollbackProgress;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,23 +1,23 @@
 package io.ashlar.node;
 
-import io.ashlar.backup.internal.ScratchSpace;
+import io.ashlar.backup.ScratchSpace;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.admin.DisksService;
 import io.ashlar.node.attach.Coordinators;
-import io.ashlar.node.attach.internal.PowerLossService;
+import io.ashlar.node.attach.PowerLossService;
 import io.ashlar.node.backup.BackupAgentService;
 import io.ashlar.node.backup.DataMover;
 import io.ashlar.node.csi.StatusMapper;
 import io.ashlar.node.frontend.fuse.FuseOptions;
-import io.ashlar.node.internal.rpc.AgentService;
-import io.ashlar.node.internal.rpc.ComparisonService;
-import io.ashlar.node.internal.rpc.StatsService;
+import io.ashlar.node.loop.LocalReplicas;
 import io.ashlar.node.loop.PerLoop;
-import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.node.recovery.CatalogService;
+import io.ashlar.node.rpc.AgentService;
+import io.ashlar.node.rpc.ComparisonService;
+import io.ashlar.node.rpc.StatsService;
 import io.ashlar.node.share.ShareAgentService;
 import io.grpc.Server;
 import io.netty.channel.EventLoopGroup;
@@ -40,7 +40,7 @@ final class AgentServer implements AutoCloseable {
   AgentServer(
       NodeResources node,
       ClusterConnections cluster,
-      Engine engine,
+      DataPlane engine,
       VolumeDevices devices,
       MountServices mounts,
       DisksService disks,

@@ -8,6 +8,8 @@ import io.ashlar.grpc.PeerCheck;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.node.agent.Enrolment;
 import io.ashlar.node.csi.CsiNodeOptions;
+import io.ashlar.node.host.Host;
+import io.ashlar.node.host.StateDir;
 import io.ashlar.node.pool.DiskClusterId;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsNames;

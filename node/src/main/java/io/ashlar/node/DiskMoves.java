@@ -1,16 +1,16 @@
 package io.ashlar.node;
 
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.StartRules;
+import io.ashlar.model.StartRules;
+import io.ashlar.node.adoption.AdoptionService;
+import io.ashlar.node.adoption.DiskReporter;
+import io.ashlar.node.adoption.DiskWatcher;
+import io.ashlar.node.adoption.Handover;
+import io.ashlar.node.adoption.PoolAdopter;
 import io.ashlar.node.disk.NoDeviceException;
 import io.ashlar.node.disk.SmallFile;
-import io.ashlar.node.internal.adoption.AdoptionService;
-import io.ashlar.node.internal.adoption.DiskReporter;
-import io.ashlar.node.internal.adoption.DiskWatcher;
-import io.ashlar.node.internal.adoption.Handover;
-import io.ashlar.node.internal.adoption.PoolAdopter;
-import io.ashlar.node.pool.internal.AttachedClaim;
-import io.ashlar.node.pool.internal.DeclaredDisks;
+import io.ashlar.node.pool.AttachedClaim;
+import io.ashlar.node.pool.DeclaredDisks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

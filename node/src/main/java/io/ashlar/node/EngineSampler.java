@@ -1,14 +1,14 @@
 package io.ashlar.node;
 
 import io.ashlar.control.v1.Pool;
+import io.ashlar.model.DiskClass;
 import io.ashlar.model.VolumeView;
-import io.ashlar.model.internal.DiskClass;
 import io.ashlar.net.DataLoop;
+import io.ashlar.node.adoption.DiskReporter;
 import io.ashlar.node.attach.Coordinators;
-import io.ashlar.node.http.NodeMetrics;
-import io.ashlar.node.internal.adoption.DiskReporter;
-import io.ashlar.node.internal.health.ProgressMonitor;
+import io.ashlar.node.health.ProgressMonitor;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.metrics.NodeMetrics;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.store.StoreEngine.Space;
 import java.util.Comparator;

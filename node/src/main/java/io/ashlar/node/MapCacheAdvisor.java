@@ -1,6 +1,6 @@
 package io.ashlar.node;
 
-import io.ashlar.store.internal.DiskActivity;
+import io.ashlar.store.schedule.DiskActivity;
 import java.util.Map;
 import java.util.Optional;
 

@@ -2,9 +2,9 @@ package io.ashlar.node;
 
 import static io.ashlar.model.Invariants.require;
 
-import io.ashlar.internal.memory.NodeSizing;
+import io.ashlar.memory.NodeSizing;
 import io.ashlar.model.ByteSizes;
-import io.ashlar.node.internal.health.ProcessMemory;
+import io.ashlar.node.health.ProcessMemory;
 import io.ashlar.node.pool.DiskSettings;
 
 /** The value of {@code --map-cache}. The cache takes memory only as the pool's data needs it. */

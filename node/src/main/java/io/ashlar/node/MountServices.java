@@ -18,7 +18,7 @@ final class MountServices implements AutoCloseable {
   final SharedNodeService csi;
 
   MountServices(
-      NodeResources node, ControllerClient controller, Engine engine, Attachments attachments)
+      NodeResources node, ControllerClient controller, DataPlane engine, Attachments attachments)
       throws IOException {
     NodeConfig config = node.config;
     this.local =

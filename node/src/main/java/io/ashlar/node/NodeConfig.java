@@ -4,8 +4,8 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.HostPort;
 import io.ashlar.csi.server.CsiEndpoint;
-import io.ashlar.internal.network.NetworkSelector;
 import io.ashlar.model.NodeId;
+import io.ashlar.network.NetworkSelector;
 import io.ashlar.node.frontend.FrontEndKind;
 import io.ashlar.node.kubelet.RegistrationOptions;
 import io.ashlar.node.loop.Scheduling;

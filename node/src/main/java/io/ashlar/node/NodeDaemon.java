@@ -1,12 +1,13 @@
 package io.ashlar.node;
 
+import io.ashlar.codec.NativeCodecs;
 import io.ashlar.node.admin.DisksService;
-import io.ashlar.node.internal.health.NewDiskNotes;
-import io.ashlar.node.internal.network.ConnectedVolumes;
+import io.ashlar.node.health.NewDiskNotes;
+import io.ashlar.node.host.Host;
 import io.ashlar.node.kubelet.RegistrationOptions;
+import io.ashlar.node.network.ConnectedVolumes;
 import io.ashlar.node.pool.Opening;
-import io.ashlar.node.rehearsal.Rehearsal;
-import io.ashlar.seal.NativeCodecs;
+import io.ashlar.node.warmup.Rehearsal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,7 +35,7 @@ final class NodeDaemon implements AutoCloseable {
 
   private final NodeResources node;
   private final ClusterConnections cluster;
-  private final Engine engine;
+  private final DataPlane engine;
   private final VolumeDevices devices;
   private final MountServices mounts;
   private final DiskMoves moves;
@@ -73,7 +74,7 @@ final class NodeDaemon implements AutoCloseable {
     connected.set(cluster);
     PendingDisks.Opened opened = pendingDisks.await(cluster.controller, cluster.diskClusterId());
     beforeServing.run();
-    this.engine = new Engine(node, cluster, opened, telemetry.problems);
+    this.engine = new DataPlane(node, cluster, opened, telemetry.problems);
     this.devices = new VolumeDevices(node, cluster.controller, engine, telemetry);
     cluster.network.start(
         engine::listen, cluster.controller::advertise, new ConnectedVolumes(engine.coordinators));

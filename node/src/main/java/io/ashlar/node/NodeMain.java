@@ -1,6 +1,6 @@
 package io.ashlar.node;
 
-import io.ashlar.control.internal.network.ListenAddress;
+import io.ashlar.control.network.ListenAddress;
 import io.ashlar.disk.DiskInUseException;
 import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.grpc.GrpcLog;
@@ -11,6 +11,7 @@ import io.ashlar.node.disk.DiskOrdersDamagedException;
 import io.ashlar.node.disk.NoDeviceException;
 import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.disk.RosterDamagedException;
+import io.ashlar.node.host.Succession;
 import io.ashlar.store.StoreOpenException;
 import io.ashlar.tls.Tls;
 import java.io.IOException;

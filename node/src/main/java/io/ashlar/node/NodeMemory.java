@@ -1,13 +1,13 @@
 package io.ashlar.node;
 
+import io.ashlar.budget.NodeBudget;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.env.Clock;
-import io.ashlar.internal.memory.NodeSizing;
-import io.ashlar.internal.progress.DependencyProblem;
+import io.ashlar.memory.NodeSizing;
 import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.pool.DiskSettings;
-import io.ashlar.store.internal.NodeBudget;
+import io.ashlar.progress.DependencyProblem;
 import io.ashlar.store.pool.DiskPool;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

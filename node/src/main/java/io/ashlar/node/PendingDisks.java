@@ -1,14 +1,14 @@
 package io.ashlar.node;
 
 import io.ashlar.control.v1.AdoptRequest;
-import io.ashlar.internal.quarantine.Culprit;
+import io.ashlar.model.DiskClass;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.DiskClass;
+import io.ashlar.node.adoption.InheritedPool;
 import io.ashlar.node.agent.ControllerClient;
-import io.ashlar.node.internal.adoption.InheritedPool;
 import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.node.pool.Opening;
+import io.ashlar.quarantine.Culprit;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.ashlar.node;
 
-import io.ashlar.internal.quarantine.Culprit;
-import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.DiskClass;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.Remedies;
-import io.ashlar.node.loop.internal.LocalReplicas;
+import io.ashlar.node.loop.LocalReplicas;
 import io.ashlar.node.pool.DiskChanges;
+import io.ashlar.node.pool.DiskClasses;
 import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.DiskRefusal;
 import io.ashlar.node.pool.NodeDisks;
-import io.ashlar.node.pool.internal.DiskClasses;
+import io.ashlar.quarantine.Culprit;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
 import java.io.IOException;

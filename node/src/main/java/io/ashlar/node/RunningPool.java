@@ -1,10 +1,10 @@
 package io.ashlar.node;
 
-import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.pool.NodeDisks;
+import io.ashlar.quarantine.Culprit;
 import io.ashlar.runtime.ReplicaHost;
-import io.ashlar.store.LogStore;
+import io.ashlar.store.engine.LogStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -1,17 +1,17 @@
 package io.ashlar.node;
 
 import io.ashlar.http.VolumeLabels;
+import io.ashlar.node.adoption.DiskReporter;
 import io.ashlar.node.agent.NodeStatus;
 import io.ashlar.node.agent.VolumeClaims;
 import io.ashlar.node.agent.VolumeProblems;
 import io.ashlar.node.attach.Attachments;
 import io.ashlar.node.attach.FillingPools;
-import io.ashlar.node.http.NodeMetrics;
-import io.ashlar.node.internal.adoption.DiskReporter;
-import io.ashlar.node.internal.health.HostSpace;
-import io.ashlar.node.internal.health.ProgressMonitor;
-import io.ashlar.node.internal.rpc.AgentService;
+import io.ashlar.node.health.ProgressMonitor;
+import io.ashlar.node.host.HostSpace;
 import io.ashlar.node.kubelet.RegistrationOptions;
+import io.ashlar.node.metrics.NodeMetrics;
+import io.ashlar.node.rpc.AgentService;
 import java.util.concurrent.TimeUnit;
 
 /** The state that heartbeats, metrics and readiness report. */
@@ -45,7 +45,7 @@ final class Telemetry {
   }
 
   /** From here on, heartbeats carry the pool's space and the inventory version. Blocks. */
-  void sampleOnce(Engine engine, AgentService agent) throws InterruptedException {
+  void sampleOnce(DataPlane engine, AgentService agent) throws InterruptedException {
     for (RunningPool pool : engine.pools.all()) {
       pool.await(() -> sampler.samplePool(pool));
       pool.await(() -> agent.sampleInventory(pool.diskClass()));
@@ -54,7 +54,7 @@ final class Telemetry {
     status.announceInventory(agent::inventoryVersion);
   }
 
-  void startSampling(Engine engine, AgentService agent) {
+  void startSampling(DataPlane engine, AgentService agent) {
     sampler.start(engine.pools, engine.coordinators, agent::sampleInventory);
     metrics.node(node.level::current);
     metrics.heap(engine.pools.memory::heapBytes, engine.pools.memory::neededHeapBytes);

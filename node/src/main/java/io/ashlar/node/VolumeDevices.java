@@ -7,9 +7,9 @@ import io.ashlar.node.attach.AttachmentNotes;
 import io.ashlar.node.attach.Attachments;
 import io.ashlar.node.attach.NodeExports;
 import io.ashlar.node.frontend.FrontEnd;
-import io.ashlar.node.frontend.fuse.holder.HolderClient;
 import io.ashlar.node.frontend.nbd.NbdServer;
-import io.ashlar.node.loop.internal.LocalReplicas;
+import io.ashlar.node.holder.HolderClient;
+import io.ashlar.node.loop.LocalReplicas;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.qos.FairScheduler;
 import java.io.IOException;
@@ -35,7 +35,8 @@ final class VolumeDevices implements AutoCloseable {
   private final HolderClient holder;
   private final FrontEnd frontEnd;
 
-  VolumeDevices(NodeResources node, ControllerClient controller, Engine engine, Telemetry telemetry)
+  VolumeDevices(
+      NodeResources node, ControllerClient controller, DataPlane engine, Telemetry telemetry)
       throws IOException, InterruptedException {
     NodeConfig config = node.config;
     this.node = node;

@@ -2,7 +2,7 @@ package io.ashlar.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.store.internal.DiskActivity;
+import io.ashlar.store.schedule.DiskActivity;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,7 @@
 package io.ashlar.cli;
 
-import io.ashlar.cli.internal.CannedServer;
-import io.ashlar.cli.internal.command.syntax.Invocation;
+import io.ashlar.cli.command.syntax.Invocation;
+import io.ashlar.cli.support.CannedServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

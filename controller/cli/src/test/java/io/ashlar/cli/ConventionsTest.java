@@ -3,12 +3,12 @@ package io.ashlar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cli.CannedCommands.Result;
-import io.ashlar.cli.internal.command.ListVerb;
-import io.ashlar.cli.internal.command.NamespaceScope;
-import io.ashlar.cli.internal.command.PodPaths;
-import io.ashlar.cli.internal.command.Verb;
-import io.ashlar.cli.internal.command.syntax.Invocation;
-import io.ashlar.cli.internal.view.ProgressLine;
+import io.ashlar.cli.command.ListVerb;
+import io.ashlar.cli.command.NamespaceScope;
+import io.ashlar.cli.command.PodPaths;
+import io.ashlar.cli.command.Verb;
+import io.ashlar.cli.command.syntax.Invocation;
+import io.ashlar.cli.view.ProgressLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

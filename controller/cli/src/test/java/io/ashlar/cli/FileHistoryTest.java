@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.cli.CannedCommands.Result;
-import io.ashlar.cli.internal.ExitCodes;
+import io.ashlar.cli.support.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

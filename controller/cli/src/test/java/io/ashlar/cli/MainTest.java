@@ -2,8 +2,8 @@ package io.ashlar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.cli.internal.CannedServer;
-import io.ashlar.cli.internal.command.syntax.Completion;
+import io.ashlar.cli.command.syntax.Completion;
+import io.ashlar.cli.support.CannedServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.ashlar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.cli.internal.CannedServer;
-import io.ashlar.cli.internal.command.syntax.Invocation;
+import io.ashlar.cli.command.syntax.Invocation;
+import io.ashlar.cli.support.CannedServer;
 import io.ashlar.keys.Keyring;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -3,7 +3,7 @@ package io.ashlar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cli.CannedCommands.Result;
-import io.ashlar.cli.internal.command.PendingRequests;
+import io.ashlar.cli.command.PendingRequests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -38,11 +38,13 @@ final class SuggestedCommandsTest {
     Set<String> suggestions = new TreeSet<>();
     for (String sources :
         List.of(
-            "controller/src/main",
+            "controller/daemon/src/main",
             "controller/cli/src/main",
             "controller/ui/src",
             "node/src/main",
-            "replication/src/main",
+            "replication/common/src/main",
+            "replication/backup/src/main",
+            "replication/engine/src/main",
             "deploy/helm")) {
       try (Stream<Path> files = Files.walk(TOP.resolve(sources))) {
         for (Path file :

@@ -3,14 +3,14 @@ package io.ashlar.node.agent;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.MembershipMapping;
-import io.ashlar.control.internal.network.AdviceMapping;
+import io.ashlar.control.network.AdviceMapping;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.IoLimits;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.ReadRouting;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
-import io.ashlar.model.internal.ReadRouting;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;

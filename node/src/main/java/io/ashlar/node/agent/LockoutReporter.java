@@ -4,7 +4,7 @@ import io.ashlar.control.v1.LockoutReply;
 import io.ashlar.control.v1.LockoutReport;
 import io.ashlar.control.v1.LockoutsGrpc;
 import io.ashlar.guard.RareLog;
-import io.ashlar.internal.progress.DependencyProblem;
+import io.ashlar.progress.DependencyProblem;
 import io.ashlar.tls.Pem;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsIdentity;

@@ -1,9 +1,9 @@
 package io.ashlar.node.agent;
 
 import io.ashlar.control.v1.StoreAge;
-import io.ashlar.internal.progress.Dependencies;
-import io.ashlar.internal.progress.DependencyProblem;
 import io.ashlar.node.disk.SmallFile;
+import io.ashlar.progress.Dependencies;
+import io.ashlar.progress.DependencyProblem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

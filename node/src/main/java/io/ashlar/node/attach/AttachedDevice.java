@@ -7,7 +7,7 @@ import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.DeviceGeometry;
 import io.ashlar.model.Blocks;
 import io.ashlar.net.Bugs;
-import io.ashlar.node.loop.internal.FailureLatch;
+import io.ashlar.node.loop.FailureLatch;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

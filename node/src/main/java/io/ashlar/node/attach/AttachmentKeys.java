@@ -1,5 +1,8 @@
 package io.ashlar.node.attach;
 
+import io.ashlar.codec.DataKey;
+import io.ashlar.codec.VolumeKey;
+import io.ashlar.codec.VolumeKey.Origin;
 import io.ashlar.control.v1.GetDataKeyReply;
 import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.RecordKeyRequest;
@@ -9,12 +12,9 @@ import io.ashlar.keys.KeySources;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.Held;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
-import io.ashlar.seal.DataKey;
-import io.ashlar.seal.VolumeKey;
-import io.ashlar.seal.VolumeKey.Origin;
+import io.ashlar.node.holder.DescriptorKeeper;
+import io.ashlar.node.holder.DescriptorKeeper.Held;
+import io.ashlar.node.holder.DescriptorKeeper.HeldKey;
 import io.ashlar.sys.SecretMemory;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.ashlar.node.attach;
 
 import io.ashlar.block.BlockRequest;
+import io.ashlar.codec.VolumeKey;
 import io.ashlar.control.v1.VolumeTiming;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.guard.RareLog;
@@ -15,10 +16,9 @@ import io.ashlar.node.frontend.FrontEnd;
 import io.ashlar.node.frontend.fuse.DeviceBusyException;
 import io.ashlar.node.frontend.fuse.FuseVolume;
 import io.ashlar.node.frontend.nbd.Exports;
-import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.metrics.NodeMetrics;
 import io.ashlar.node.qos.FairScheduler;
-import io.ashlar.seal.VolumeKey;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.ashlar.node.attach;
 
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.mount.internal.PageCache.DirtyLimit;
+import io.ashlar.node.mount.PageCache.DirtyLimit;
 import java.util.HashMap;
 import java.util.Map;
 

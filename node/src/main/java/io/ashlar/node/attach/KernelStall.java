@@ -1,6 +1,6 @@
 package io.ashlar.node.attach;
 
-import io.ashlar.node.frontend.internal.queue.KernelQueue;
+import io.ashlar.node.frontend.queue.KernelQueue;
 
 /**
  * Decides from the kernel's counters whether a device is stuck. It counts samples, one a second,

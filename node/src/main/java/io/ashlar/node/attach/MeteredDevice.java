@@ -4,7 +4,7 @@ import io.ashlar.block.BlockDevice;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.DeviceGeometry;
 import io.ashlar.env.Clock;
-import io.ashlar.node.http.NodeMetrics.VolumeMeters;
+import io.ashlar.node.metrics.NodeMetrics.VolumeMeters;
 
 /** A device that counts what passes through it. Loop thread only. */
 final class MeteredDevice implements BlockDevice {

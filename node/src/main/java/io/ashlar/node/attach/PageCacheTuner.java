@@ -2,8 +2,8 @@ package io.ashlar.node.attach;
 
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.ExposedDevice;
-import io.ashlar.node.mount.internal.PageCache;
-import io.ashlar.node.mount.internal.PageCache.DirtyLimit;
+import io.ashlar.node.mount.PageCache;
+import io.ashlar.node.mount.PageCache.DirtyLimit;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.ashlar.node.attach;
 
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import io.ashlar.protocol.internal.PowerLossWait;
+import io.ashlar.protocol.PowerLossWait;
 import io.ashlar.runtime.VolumeCoordinator;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -2,7 +2,7 @@ package io.ashlar.node.attach;
 
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.FrontEnd;
-import io.ashlar.node.frontend.internal.queue.KernelQueue;
+import io.ashlar.node.frontend.queue.KernelQueue;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,7 +3,7 @@ package io.ashlar.node.attach;
 import io.ashlar.control.v1.FormatState;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.loop.internal.FailureLatch;
+import io.ashlar.node.loop.FailureLatch;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

@@ -18,7 +18,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.io.BaseEncoding;
 import io.ashlar.backup.BackupException;
-import io.ashlar.backup.internal.SasToken;
+import io.ashlar.backup.SasToken;
 import io.ashlar.control.v1.TargetAccess;
 import java.net.ProxySelector;
 import java.net.URI;

@@ -2,7 +2,7 @@ package io.ashlar.node.backup;
 
 import com.azure.storage.blob.models.BlobStorageException;
 import io.ashlar.backup.BackupException;
-import io.ashlar.backup.internal.SasToken;
+import io.ashlar.backup.SasToken;
 import io.ashlar.control.v1.TargetAccess;
 import java.time.Instant;
 import java.util.Objects;

@@ -6,7 +6,7 @@ import io.ashlar.control.v1.FileQuery;
 import io.ashlar.control.v1.ReadFilesReply;
 import io.ashlar.control.v1.ReadFilesReply.State;
 import io.ashlar.control.v1.ReadFilesRequest;
-import io.ashlar.internal.progress.Dependencies;
+import io.ashlar.progress.Dependencies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,16 +2,16 @@ package io.ashlar.node.backup;
 
 import io.ashlar.backup.BackupException;
 import io.ashlar.backup.BackupReader;
+import io.ashlar.backup.BlockSource;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.Meter;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.VolumeSink;
-import io.ashlar.backup.internal.BlockSource;
+import io.ashlar.codec.DataKey;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Blocks;
-import io.ashlar.seal.DataKey;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.ashlar.node.backup;
 
 import io.ashlar.backup.ObjectStore;
 import io.ashlar.control.v1.TargetAccess;
-import io.ashlar.internal.progress.Dependencies;
-import io.ashlar.internal.progress.Dependencies.Call;
-import io.ashlar.internal.progress.DependencyProblem.Kind;
+import io.ashlar.progress.Dependencies;
+import io.ashlar.progress.Dependencies.Call;
+import io.ashlar.progress.DependencyProblem.Kind;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

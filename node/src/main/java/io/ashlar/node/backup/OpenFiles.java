@@ -2,23 +2,22 @@ package io.ashlar.node.backup;
 
 import io.ashlar.backup.BackupException;
 import io.ashlar.backup.BackupReader;
-import io.ashlar.backup.BlockDecoder;
+import io.ashlar.backup.BlockSource;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.Meter;
 import io.ashlar.backup.ObjectStore;
 import io.ashlar.backup.Pack;
+import io.ashlar.backup.PackDecoder;
+import io.ashlar.backup.ReadLease;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.SnapshotSource;
-import io.ashlar.backup.internal.BlockSource;
-import io.ashlar.backup.internal.ReadLease;
+import io.ashlar.codec.DataKey;
 import io.ashlar.control.v1.FileQuery;
 import io.ashlar.control.v1.ReadFilesReply;
 import io.ashlar.control.v1.ReadFilesRequest;
 import io.ashlar.control.v1.TargetAccess;
-import io.ashlar.internal.progress.Dependencies;
-import io.ashlar.node.backup.internal.Confinement;
 import io.ashlar.node.mount.FileSystemKind;
-import io.ashlar.seal.DataKey;
+import io.ashlar.progress.Dependencies;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -98,7 +97,7 @@ final class OpenFiles implements AutoCloseable {
   private static BlockSource snapshot(DataMover mover, Manifest point, Optional<DataKey> key) {
     SnapshotSource snapshot =
         mover.snapshot(point.volume().id(), point.snapshot().number(), point.snapshot().version());
-    BlockDecoder decoder = new BlockDecoder(key.map(point.volume()::unlock));
+    PackDecoder decoder = new PackDecoder(key.map(point.volume()::unlock));
     return (first, count, sink) -> {
       ByteBuffer pack = ByteBuffer.allocate(Pack.bytesFor(count));
       SnapshotSource.Section.covering(first, count).forEach(it -> snapshot.read(it, pack));

@@ -3,9 +3,9 @@ package io.ashlar.node.backup;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 
 import io.ashlar.backup.BackupException;
+import io.ashlar.backup.BlockSource;
+import io.ashlar.backup.ScratchFile;
 import io.ashlar.backup.VolumeSink;
-import io.ashlar.backup.internal.BlockSource;
-import io.ashlar.backup.internal.ScratchFile;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;

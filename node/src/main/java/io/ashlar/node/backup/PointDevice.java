@@ -2,12 +2,11 @@ package io.ashlar.node.backup;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.backup.internal.Fsck;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.fuse.FuseFrontend;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.Mounter;
-import io.ashlar.node.mount.internal.PageCache;
+import io.ashlar.node.mount.PageCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,14 +2,14 @@ package io.ashlar.node.backup;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.ashlar.backup.BlockSource;
 import io.ashlar.backup.Manifest;
-import io.ashlar.backup.internal.BlockSource;
-import io.ashlar.backup.internal.ScratchFile;
+import io.ashlar.backup.ScratchFile;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
 import io.ashlar.node.frontend.fuse.FuseFrontend;
 import io.ashlar.node.frontend.fuse.FuseOptions;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
+import io.ashlar.node.holder.DescriptorKeeper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.ashlar.control.v1.DrainDiskRequest;
 import io.ashlar.control.v1.ListDisksRequest;
 import io.ashlar.control.v1.RemoveDiskRequest;
 import io.ashlar.model.ByteSizes;
-import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.DiskClass;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.PrintWriter;

@@ -1,7 +1,7 @@
 package io.ashlar.node.csi;
 
 import io.ashlar.block.BlockRequest;
-import io.ashlar.node.loop.internal.FailureLatch;
+import io.ashlar.node.loop.FailureLatch;
 import io.ashlar.node.mount.FileSystems;
 import java.io.IOException;
 import java.nio.file.Path;

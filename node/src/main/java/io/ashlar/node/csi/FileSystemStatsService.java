@@ -1,9 +1,9 @@
 package io.ashlar.node.csi;
 
-import io.ashlar.control.v1.internal.FileSystemFigures;
-import io.ashlar.control.v1.internal.FileSystemStatsGrpc;
-import io.ashlar.control.v1.internal.MeasureReply;
-import io.ashlar.control.v1.internal.MeasureRequest;
+import io.ashlar.control.v1.FileSystemFigures;
+import io.ashlar.control.v1.FileSystemStatsGrpc;
+import io.ashlar.control.v1.MeasureReply;
+import io.ashlar.control.v1.MeasureRequest;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.DeviceState;
 import io.ashlar.node.attach.IoStatusSource;

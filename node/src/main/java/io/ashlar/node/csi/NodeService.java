@@ -26,7 +26,7 @@ import io.ashlar.csi.v1.NodeUnstageVolumeRequest;
 import io.ashlar.csi.v1.NodeUnstageVolumeResponse;
 import io.ashlar.csi.v1.Topology;
 import io.ashlar.csi.v1.VolumeHealth;
-import io.ashlar.internal.labels.NodeLabel;
+import io.ashlar.labels.NodeLabel;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.FileSystems;

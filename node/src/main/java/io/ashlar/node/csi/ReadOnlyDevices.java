@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.mount.MountEntry;
-import io.ashlar.node.mount.internal.ReadOnlyLoops;
+import io.ashlar.node.mount.ReadOnlyLoops;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

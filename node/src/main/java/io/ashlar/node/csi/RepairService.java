@@ -1,14 +1,14 @@
 package io.ashlar.node.csi;
 
 import com.google.common.base.Ascii;
-import io.ashlar.control.v1.internal.FileSystemRepairsGrpc;
-import io.ashlar.control.v1.internal.RepairOutput;
-import io.ashlar.control.v1.internal.RepairOutputRequest;
-import io.ashlar.control.v1.internal.RepairReply;
-import io.ashlar.control.v1.internal.RepairReply.State;
-import io.ashlar.control.v1.internal.RepairRequest;
+import io.ashlar.control.v1.FileSystemRepairsGrpc;
+import io.ashlar.control.v1.RepairOutput;
+import io.ashlar.control.v1.RepairOutputRequest;
+import io.ashlar.control.v1.RepairReply;
+import io.ashlar.control.v1.RepairReply.State;
+import io.ashlar.control.v1.RepairRequest;
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.loop.internal.FailureLatch.Trigger;
+import io.ashlar.node.loop.FailureLatch.Trigger;
 import io.ashlar.node.mount.FileSystemKind;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;

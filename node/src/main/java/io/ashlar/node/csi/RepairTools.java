@@ -1,8 +1,8 @@
 package io.ashlar.node.csi;
 
-import io.ashlar.control.v1.internal.RepairReply.State;
+import io.ashlar.control.v1.RepairReply.State;
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.backup.internal.Fsck;
+import io.ashlar.node.backup.Fsck;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.mount.CommandException;
 import io.ashlar.node.mount.FileSystemKind;

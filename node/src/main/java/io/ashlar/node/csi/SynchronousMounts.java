@@ -4,7 +4,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.Mounter;
-import io.ashlar.node.mount.internal.PageCache;
+import io.ashlar.node.mount.PageCache;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.ashlar.node.disk;
 
-import io.ashlar.node.disk.internal.DiskTraits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,12 +1,11 @@
 package io.ashlar.node.disk;
 
-import static io.ashlar.internal.sysfs.Sysfs.attribute;
-import static io.ashlar.internal.sysfs.Sysfs.entries;
+import static io.ashlar.sysfs.Sysfs.attribute;
+import static io.ashlar.sysfs.Sysfs.entries;
 
-import io.ashlar.internal.partition.PoolPartition;
-import io.ashlar.internal.sysfs.DeviceStack;
 import io.ashlar.model.ParameterType;
-import io.ashlar.node.disk.internal.DiskTraits;
+import io.ashlar.partition.PoolPartition;
+import io.ashlar.sysfs.DeviceStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

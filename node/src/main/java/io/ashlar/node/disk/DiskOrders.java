@@ -1,8 +1,7 @@
 package io.ashlar.node.disk;
 
-import static io.ashlar.node.disk.internal.CheckedLines.after;
+import static io.ashlar.node.disk.CheckedLines.after;
 
-import io.ashlar.node.disk.internal.CheckedLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,9 +1,8 @@
 package io.ashlar.node.disk;
 
-import static io.ashlar.node.disk.internal.CheckedLines.after;
+import static io.ashlar.node.disk.CheckedLines.after;
 
 import io.ashlar.env.Roster.Known;
-import io.ashlar.node.disk.internal.CheckedLines;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.ashlar.node.frontend;
 
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.frontend.internal.queue.KernelQueue;
+import io.ashlar.node.frontend.queue.KernelQueue;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.ashlar.node.gateway;
 
 import io.ashlar.control.HostPort;
-import io.ashlar.control.internal.network.ListenAddress;
+import io.ashlar.control.network.ListenAddress;
 import io.ashlar.guard.RareLog;
 import io.ashlar.guard.ThreadFailures;
 import io.ashlar.model.NodeId;

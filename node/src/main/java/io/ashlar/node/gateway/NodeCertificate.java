@@ -1,6 +1,6 @@
 package io.ashlar.node.gateway;
 
-import io.ashlar.node.trust.internal.NodeTrust;
+import io.ashlar.node.trust.NodeTrust;
 import io.ashlar.tls.Pem;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsIdentity;

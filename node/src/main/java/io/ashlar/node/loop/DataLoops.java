@@ -1,7 +1,7 @@
 package io.ashlar.node.loop;
 
 import io.ashlar.block.AlignedPool;
-import io.ashlar.disk.internal.DiskAccess;
+import io.ashlar.disk.DiskAccess;
 import io.ashlar.net.DataLoop;
 import io.ashlar.sys.HugePages;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.ashlar.node.pool;
 
 import io.ashlar.env.Readiness;
 import io.ashlar.env.Timers;
-import io.ashlar.internal.quarantine.Culprit;
 import io.ashlar.net.DataLoop;
+import io.ashlar.quarantine.Culprit;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 

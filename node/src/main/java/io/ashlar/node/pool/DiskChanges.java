@@ -1,8 +1,8 @@
 package io.ashlar.node.pool;
 
 import io.ashlar.disk.DiskInUseException;
+import io.ashlar.disk.DiskLabel;
 import io.ashlar.disk.DiskRefusedException;
-import io.ashlar.disk.internal.DiskLabel;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DiskOrders;
 import io.ashlar.node.disk.Remedies;

@@ -1,6 +1,6 @@
 package io.ashlar.node.pool;
 
-import io.ashlar.node.disk.internal.CheckedLines;
+import io.ashlar.node.disk.CheckedLines;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

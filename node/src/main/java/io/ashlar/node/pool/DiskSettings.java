@@ -2,15 +2,15 @@ package io.ashlar.node.pool;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.budget.NodeBudget;
+import io.ashlar.disk.DiskAccess;
 import io.ashlar.disk.FileSizePolicy;
-import io.ashlar.disk.internal.DiskAccess;
-import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.DiskClass;
 import io.ashlar.node.disk.DeviceSelection;
-import io.ashlar.node.disk.internal.DiskClassRule;
+import io.ashlar.node.disk.DiskClassRule;
 import io.ashlar.store.DiskIdentity;
-import io.ashlar.store.StoreFormat;
 import io.ashlar.store.StoreOptions;
-import io.ashlar.store.internal.NodeBudget;
+import io.ashlar.store.engine.StoreFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

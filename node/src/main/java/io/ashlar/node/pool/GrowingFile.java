@@ -1,7 +1,7 @@
 package io.ashlar.node.pool;
 
 import io.ashlar.disk.FileSizePolicy;
-import io.ashlar.node.internal.health.HostSpace;
+import io.ashlar.node.host.HostSpace;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.ashlar.node.pool;
 
 import io.ashlar.disk.GrowthMonitor;
-import io.ashlar.store.LogStore;
+import io.ashlar.store.engine.LogStore;
 import java.nio.file.Path;
 
 /**

@@ -2,10 +2,10 @@ package io.ashlar.node.pool;
 
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.RosterFile;
-import io.ashlar.node.http.NodeMetrics;
-import io.ashlar.store.LogStore;
-import io.ashlar.store.internal.DiskActivity;
+import io.ashlar.node.metrics.NodeMetrics;
+import io.ashlar.store.engine.LogStore;
 import io.ashlar.store.pool.DiskPool;
+import io.ashlar.store.schedule.DiskActivity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

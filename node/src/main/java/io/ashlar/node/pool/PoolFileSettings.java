@@ -2,7 +2,7 @@ package io.ashlar.node.pool;
 
 import io.ashlar.disk.FileDisk;
 import io.ashlar.disk.FileSizePolicy;
-import io.ashlar.internal.memory.MemoryFileSystems;
+import io.ashlar.memory.MemoryFileSystems;
 import io.ashlar.model.ByteSizes;
 import java.io.IOException;
 import java.nio.file.Files;

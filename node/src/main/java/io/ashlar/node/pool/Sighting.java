@@ -2,7 +2,7 @@ package io.ashlar.node.pool;
 
 import io.ashlar.block.AlignedPool;
 import io.ashlar.disk.DiskImage;
-import io.ashlar.disk.internal.DiskLabel;
+import io.ashlar.disk.DiskLabel;
 import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.node.disk.Remedies;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.ashlar.node.pool;
 
-import io.ashlar.disk.internal.DiskLabel;
+import io.ashlar.disk.DiskLabel;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.StartRules;
-import io.ashlar.model.internal.StartRules.Directory;
-import io.ashlar.model.internal.StartRules.Disk;
-import io.ashlar.model.internal.StartRules.Row;
+import io.ashlar.model.StartRules;
+import io.ashlar.model.StartRules.Directory;
+import io.ashlar.model.StartRules.Disk;
+import io.ashlar.model.StartRules.Row;
 import io.ashlar.node.disk.NoDeviceException;
 import io.ashlar.node.pool.DiskLocator.Plan;
 import io.ashlar.store.DiskIdentity;

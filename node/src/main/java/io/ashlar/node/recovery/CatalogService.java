@@ -11,7 +11,7 @@ import io.ashlar.guard.RareLog;
 import io.ashlar.guard.ThreadFailures;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.pool.NodeDisks;
-import io.ashlar.store.StoreFormat;
+import io.ashlar.store.engine.StoreFormat;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;

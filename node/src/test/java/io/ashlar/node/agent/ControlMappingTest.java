@@ -7,7 +7,7 @@ import io.ashlar.control.v1.VolumeView;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.ReadRouting;
+import io.ashlar.model.ReadRouting;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,18 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.ashlar.codec.DataKey;
 import io.ashlar.control.v1.GetDataKeyReply;
 import io.ashlar.control.v1.Membership;
 import io.ashlar.control.v1.RecordKeyRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.Keyring;
-import io.ashlar.keys.TestKeySourceses;
+import io.ashlar.keys.TestKeySources;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.frontend.fuse.holder.Holder;
-import io.ashlar.node.frontend.fuse.holder.HolderClient;
-import io.ashlar.seal.DataKey;
+import io.ashlar.node.holder.Holder;
+import io.ashlar.node.holder.HolderClient;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,7 +72,7 @@ final class AttachmentKeysTest {
     return new AttachmentKeys(
         clients.getLast(),
         records,
-        TestKeySourceses.of(Optional.empty(), Optional.empty()),
+        TestKeySources.of(Optional.empty(), Optional.empty()),
         Optional.empty());
   }
 
@@ -99,7 +99,7 @@ final class AttachmentKeysTest {
     return new AttachmentKeys(
         clients.getLast(),
         recorded::add,
-        TestKeySourceses.of(Optional.empty(), Optional.empty()),
+        TestKeySources.of(Optional.empty(), Optional.empty()),
         Optional.of(_ -> reply));
   }
 

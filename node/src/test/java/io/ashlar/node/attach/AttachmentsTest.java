@@ -11,12 +11,12 @@ import io.ashlar.control.v1.Membership;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.control.v1.VolumesGrpc;
-import io.ashlar.keys.TestKeySourceses;
+import io.ashlar.keys.TestKeySources;
+import io.ashlar.model.DiskClass;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.DiskClass;
 import io.ashlar.node.SmallNode;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.agent.ControllerRecords;
@@ -24,14 +24,14 @@ import io.ashlar.node.frontend.fuse.DeviceCleaner;
 import io.ashlar.node.frontend.fuse.FuseFrontend;
 import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.node.frontend.fuse.FuseVolume;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.Held;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
-import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.holder.DescriptorKeeper;
+import io.ashlar.node.holder.DescriptorKeeper.Held;
+import io.ashlar.node.holder.DescriptorKeeper.HeldKey;
+import io.ashlar.node.loop.LocalReplicas;
 import io.ashlar.node.loop.PerLoop;
-import io.ashlar.node.loop.internal.LocalReplicas;
+import io.ashlar.node.metrics.NodeMetrics;
 import io.ashlar.node.qos.FairScheduler;
-import io.ashlar.node.rehearsal.StandInController;
+import io.ashlar.node.warmup.StandInController;
 import io.ashlar.protocol.CoordinatorState;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -174,7 +174,7 @@ final class AttachmentsTest {
             new AttachmentKeys(
                 keeper,
                 request -> {},
-                TestKeySourceses.of(Optional.empty(), Optional.empty()),
+                TestKeySources.of(Optional.empty(), Optional.empty()),
                 Optional.empty()),
             new NodeMetrics(),
             new FillingPools(),

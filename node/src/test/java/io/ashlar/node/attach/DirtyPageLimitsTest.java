@@ -3,7 +3,7 @@ package io.ashlar.node.attach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.mount.internal.PageCache.DirtyLimit;
+import io.ashlar.node.mount.PageCache.DirtyLimit;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

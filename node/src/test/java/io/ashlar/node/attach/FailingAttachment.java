@@ -4,7 +4,7 @@ import io.ashlar.block.BlockDevice;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.DeviceGeometry;
 import io.ashlar.model.Blocks;
-import io.ashlar.node.loop.internal.FailureLatch;
+import io.ashlar.node.loop.FailureLatch;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 

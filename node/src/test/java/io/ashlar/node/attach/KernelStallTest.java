@@ -3,7 +3,7 @@ package io.ashlar.node.attach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.node.attach.KernelStall.Activity;
-import io.ashlar.node.frontend.internal.queue.KernelQueue;
+import io.ashlar.node.frontend.queue.KernelQueue;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

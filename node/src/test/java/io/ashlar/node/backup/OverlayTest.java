@@ -3,7 +3,7 @@ package io.ashlar.node.backup;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.backup.internal.ScratchFile;
+import io.ashlar.backup.ScratchFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Random;

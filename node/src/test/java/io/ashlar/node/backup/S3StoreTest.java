@@ -13,7 +13,7 @@ import io.ashlar.backup.Meter;
 import io.ashlar.backup.ObjectStore;
 import io.ashlar.backup.Repository;
 import io.ashlar.control.v1.TargetAccess;
-import io.ashlar.internal.progress.Dependencies;
+import io.ashlar.progress.Dependencies;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -15,7 +15,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.SmallNode;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.agent.ControllerRecords;
-import io.ashlar.node.rehearsal.StandInController;
+import io.ashlar.node.warmup.StandInController;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;

@@ -9,8 +9,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 import static org.mockito.Mockito.withSettings;
 
+import io.ashlar.control.v1.FileSystemFigures;
 import io.ashlar.control.v1.FormatState;
-import io.ashlar.control.v1.internal.FileSystemFigures;
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.csi.server.CsiEndpoint;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.control.v1.FormatState;
-import io.ashlar.control.v1.internal.RepairReply.State;
+import io.ashlar.control.v1.RepairReply.State;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.fuse.FuseAttacher;
-import io.ashlar.node.loop.internal.FailureLatch.Trigger;
+import io.ashlar.node.loop.FailureLatch.Trigger;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.FileSystems;

@@ -12,7 +12,7 @@ import io.ashlar.node.pool.DiskChanges.State;
 import io.ashlar.node.pool.DiskChanges.View;
 import io.ashlar.node.pool.DiskRefusal.Kind;
 import io.ashlar.store.DiskIdentity;
-import io.ashlar.store.StoreFormat;
+import io.ashlar.store.engine.StoreFormat;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

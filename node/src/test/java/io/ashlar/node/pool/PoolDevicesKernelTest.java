@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.block.AlignedPool;
+import io.ashlar.model.Feature;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.Feature;
 import io.ashlar.net.DataLoop;
 import io.ashlar.sys.FileDescriptorIo;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.ashlar.node.pool;
 
-import io.ashlar.disk.internal.DiskAccess;
+import io.ashlar.disk.DiskAccess;
 import io.ashlar.store.StoreOptions;
 import java.nio.file.Path;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.wire.FrameHeader;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.MessageCodec;
-import io.ashlar.wire.internal.Sweep;
+import io.ashlar.wire.Sweep;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.ashlar.node.backup;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.checks.ProductFeature.BACKUPS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +11,7 @@ import io.ashlar.backup.BackupException;
 import io.ashlar.backup.ObjectStore;
 import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.sanity.backup.TestProgram;
-import io.ashlar.sanity.internal.checks.Check;
+import io.ashlar.sanity.checks.Check;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,19 +1,19 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.backup.Site.MIB;
+import static io.ashlar.sanity.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.checks.ProductFeature.SNAPSHOTS;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SNAPSHOTS;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.csi.v1.BlockMetadata;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

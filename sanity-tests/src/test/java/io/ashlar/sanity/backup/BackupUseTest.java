@@ -1,12 +1,12 @@
 package io.ashlar.sanity.backup;
 
+import static io.ashlar.sanity.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.checks.ProductFeature.MIGRATION;
+import static io.ashlar.sanity.checks.ProductFeature.MIRRORS;
+import static io.ashlar.sanity.checks.ProductFeature.RESTORES;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.MIGRATION;
-import static io.ashlar.sanity.internal.checks.ProductFeature.MIRRORS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
-import static io.ashlar.sanity.internal.fixture.Checkout.shell;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.fixture.Checkout.shell;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,9 +15,9 @@ import io.ashlar.csi.v1.ControllerGrpc;
 import io.ashlar.csi.v1.CreateSnapshotRequest;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.Snapshot;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

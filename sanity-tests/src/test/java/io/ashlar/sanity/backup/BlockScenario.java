@@ -1,7 +1,7 @@
 package io.ashlar.sanity.backup;
 
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.fixture.Scenario;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;

@@ -1,7 +1,7 @@
 package io.ashlar.sanity.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.sanity.internal.soak.RetryingApi;
+import io.ashlar.sanity.soak.RetryingApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

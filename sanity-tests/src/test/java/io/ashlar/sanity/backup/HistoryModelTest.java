@@ -1,17 +1,17 @@
 package io.ashlar.sanity.backup;
 
+import static io.ashlar.sanity.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.checks.ProductFeature.CLONES;
+import static io.ashlar.sanity.checks.ProductFeature.RESTORES;
+import static io.ashlar.sanity.checks.ProductFeature.SNAPSHOTS;
+import static io.ashlar.sanity.checks.ProductFeature.UNDO;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.CLONES;
-import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SNAPSHOTS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.UNDO;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.soak.FaultTimeline;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.soak.FaultTimeline;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

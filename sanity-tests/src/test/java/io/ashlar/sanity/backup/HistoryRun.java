@@ -1,11 +1,11 @@
 package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.backup.HistoryFamily.NODES;
-import static io.ashlar.sanity.internal.fixture.Checkout.shell;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.fixture.Checkout.shell;
+import static io.ashlar.sanity.fixture.Waits.await;
 
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.soak.FaultTimeline;
+import io.ashlar.sanity.soak.FaultTimeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.ashlar.sanity.backup;
 
+import static io.ashlar.sanity.checks.ProductFeature.MIRRORS;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.MIRRORS;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.fixture.Scenario;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.ashlar.sanity.backup;
 
+import static io.ashlar.sanity.checks.ProductFeature.BACKUPS;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
 
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.fixture.Scenario;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,24 +1,24 @@
 package io.ashlar.sanity.backup;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SCHEDULES;
-import static io.ashlar.sanity.internal.checks.ProductFeature.UNDO;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Checkout.shell;
-import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
-import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.checks.ProductFeature.RESTORES;
+import static io.ashlar.sanity.checks.ProductFeature.SCHEDULES;
+import static io.ashlar.sanity.checks.ProductFeature.UNDO;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.shell;
+import static io.ashlar.sanity.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.fixture.Mounts.unmountAndDetach;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.Report;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.fixture.Scenario;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

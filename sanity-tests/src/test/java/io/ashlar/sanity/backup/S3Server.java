@@ -1,7 +1,7 @@
 package io.ashlar.sanity.backup;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.locate;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.fixture.Checkout.locate;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.Commands;

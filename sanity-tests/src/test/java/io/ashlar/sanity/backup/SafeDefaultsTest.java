@@ -1,19 +1,19 @@
 package io.ashlar.sanity.backup;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SCHEDULES;
-import static io.ashlar.sanity.internal.checks.ProductFeature.UNDO;
-import static io.ashlar.sanity.internal.checks.ProductFeature.VOLUMES;
+import static io.ashlar.sanity.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.checks.ProductFeature.SCHEDULES;
+import static io.ashlar.sanity.checks.ProductFeature.UNDO;
+import static io.ashlar.sanity.checks.ProductFeature.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.ashlar.sanity.backup;
 
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;

@@ -1,13 +1,13 @@
 package io.ashlar.sanity.backup;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.shell;
-import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.fixture.Checkout.shell;
+import static io.ashlar.sanity.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,17 +1,17 @@
 package io.ashlar.sanity.backup;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.ENCRYPTION;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Checkout.shell;
+import static io.ashlar.sanity.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.checks.ProductFeature.ENCRYPTION;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.fixture.Scenario;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.ashlar.sanity.clones;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static io.ashlar.sanity.compat.FixtureCluster.NODE;
 import static io.ashlar.sanity.compat.FixtureCluster.run;
 
 import io.ashlar.sanity.cluster.Commands;
-import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.fixture.Scenario;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,9 +102,9 @@ final class FixtureGenerator {
   @Test
   @Order(3)
   void customResources() throws Exception {
-    String program = "io.ashlar.controller.store.kubernetes.CustomResourceCapture";
-    String sources = "controller/src/test/java/";
-    String classPath = ProductClasses.classPath(tree.resolve("controller"));
+    String program = "io.ashlar.controller.metadata.kubernetes.CustomResourceCapture";
+    String sources = "controller/daemon/src/test/java/";
+    String classPath = ProductClasses.classPath(tree.resolve("controller/daemon"));
     Path jdk = Path.of(System.getProperty("java.home"), "bin");
     run(
         jdk.resolve("javac"),
@@ -119,7 +119,7 @@ final class FixtureGenerator {
     run(
         "env",
         "-C",
-        tree.resolve("controller"),
+        tree.resolve("controller/daemon"),
         "ASHLAR_KUBERNETES_BIN=" + kubernetesPrograms(),
         jdk.resolve("java"),
         "-cp",

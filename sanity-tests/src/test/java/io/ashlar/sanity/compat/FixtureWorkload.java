@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Waits;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

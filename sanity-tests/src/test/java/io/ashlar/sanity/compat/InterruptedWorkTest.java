@@ -7,7 +7,7 @@ import static io.ashlar.sanity.compat.InterruptedWork.RESTORED;
 import static io.ashlar.sanity.compat.InterruptedWork.RESYNCED;
 import static io.ashlar.sanity.compat.InterruptedWork.ROLLED_BACK;
 
-import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.fixture.Scenario;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

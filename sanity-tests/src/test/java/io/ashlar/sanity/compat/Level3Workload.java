@@ -7,7 +7,7 @@ import static io.ashlar.sanity.compat.FixtureWorkload.SIZE;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Waits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

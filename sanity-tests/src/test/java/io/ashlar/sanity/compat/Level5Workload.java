@@ -6,7 +6,7 @@ import static io.ashlar.sanity.compat.FixtureWorkload.BLOCK;
 import static io.ashlar.sanity.compat.FixtureWorkload.SIZE;
 
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,7 @@ import static io.ashlar.sanity.compat.FixtureWorkload.BLOCK;
 import static io.ashlar.sanity.compat.FixtureWorkload.SIZE;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Files;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.ashlar.sanity.compat;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Checkout.locate;
-import static io.ashlar.sanity.internal.fixture.Checkout.run;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.locate;
+import static io.ashlar.sanity.fixture.Checkout.run;
 
 import io.ashlar.model.FeatureLevel;
 import java.io.IOException;

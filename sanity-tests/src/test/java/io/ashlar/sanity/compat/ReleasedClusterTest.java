@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Sharing;
+import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Sharing;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

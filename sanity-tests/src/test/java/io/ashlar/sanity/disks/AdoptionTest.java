@@ -1,15 +1,15 @@
 package io.ashlar.sanity.disks;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_IDENTITY;
-import static io.ashlar.sanity.internal.fixture.Checkout.run;
-import static io.ashlar.sanity.internal.fixture.Waits.awaitValue;
+import static io.ashlar.sanity.checks.ProductFeature.NODE_IDENTITY;
+import static io.ashlar.sanity.fixture.Checkout.run;
+import static io.ashlar.sanity.fixture.Waits.awaitValue;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.ashlar.sanity.disks;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.STORE;
-import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.checks.ProductFeature.STORE;
+import static io.ashlar.sanity.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.ashlar.sanity.disks;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_DAEMON;
+import static io.ashlar.sanity.checks.ProductFeature.FRONT_ENDS;
+import static io.ashlar.sanity.checks.ProductFeature.MOUNTS;
+import static io.ashlar.sanity.checks.ProductFeature.NODE_DAEMON;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 

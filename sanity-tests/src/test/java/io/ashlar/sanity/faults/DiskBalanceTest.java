@@ -1,13 +1,13 @@
 package io.ashlar.sanity.faults;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.DISKS;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.checks.ProductFeature.DISKS;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

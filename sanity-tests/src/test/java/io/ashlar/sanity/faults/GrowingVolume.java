@@ -9,7 +9,7 @@ import io.ashlar.sanity.cluster.Beside;
 import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
-import io.ashlar.sanity.internal.soak.FaultTimeline;
+import io.ashlar.sanity.soak.FaultTimeline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.ashlar.sanity.faults;
 
-import static io.ashlar.sanity.internal.soak.Mishap.CONTROLLER;
+import static io.ashlar.sanity.soak.Mishap.CONTROLLER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,16 +9,16 @@ import io.ashlar.sanity.backup.Site;
 import io.ashlar.sanity.cluster.Beside;
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.compat.Release;
-import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.sanity.internal.soak.FaultTimeline;
-import io.ashlar.sanity.internal.soak.LogAudit;
-import io.ashlar.sanity.internal.soak.Mishap;
-import io.ashlar.sanity.internal.soak.Mishap.Change;
-import io.ashlar.sanity.internal.soak.Mishap.Part;
-import io.ashlar.sanity.internal.soak.Operator;
-import io.ashlar.sanity.internal.soak.Problems;
-import io.ashlar.sanity.internal.soak.RestartingPod;
-import io.ashlar.sanity.internal.soak.RetryingApi;
+import io.ashlar.sanity.fixture.TestCluster;
+import io.ashlar.sanity.soak.FaultTimeline;
+import io.ashlar.sanity.soak.LogAudit;
+import io.ashlar.sanity.soak.Mishap;
+import io.ashlar.sanity.soak.Mishap.Change;
+import io.ashlar.sanity.soak.Mishap.Part;
+import io.ashlar.sanity.soak.Operator;
+import io.ashlar.sanity.soak.Problems;
+import io.ashlar.sanity.soak.RestartingPod;
+import io.ashlar.sanity.soak.RetryingApi;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,23 +1,23 @@
 package io.ashlar.sanity.faults;
 
+import static io.ashlar.sanity.checks.ProductFeature.REPLICATION;
+import static io.ashlar.sanity.checks.ProductFeature.STORE;
+import static io.ashlar.sanity.checks.ProductFeature.UPGRADES;
+import static io.ashlar.sanity.checks.ProductFeature.VOLUMES;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.REPLICATION;
-import static io.ashlar.sanity.internal.checks.ProductFeature.STORE;
-import static io.ashlar.sanity.internal.checks.ProductFeature.UPGRADES;
-import static io.ashlar.sanity.internal.checks.ProductFeature.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.Load;
 import io.ashlar.sanity.compat.Release;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

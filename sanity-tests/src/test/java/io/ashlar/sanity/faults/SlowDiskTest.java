@@ -1,21 +1,21 @@
 package io.ashlar.sanity.faults;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.REPLICATION;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
-import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.checks.ProductFeature.REPLICATION;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.fixture.Mounts.unmountAndDetach;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.Beside;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.Load;
 import io.ashlar.sanity.cluster.Report;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

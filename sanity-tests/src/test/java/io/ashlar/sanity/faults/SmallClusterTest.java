@@ -1,17 +1,17 @@
 package io.ashlar.sanity.faults;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.PLACEMENT;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SPACE;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.checks.ProductFeature.PLACEMENT;
+import static io.ashlar.sanity.checks.ProductFeature.SPACE;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.Load;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,19 +1,19 @@
 package io.ashlar.sanity.faults;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.NETWORK;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.checks.ProductFeature.NETWORK;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import io.ashlar.sanity.shared.LibNfs;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.ashlar.sanity.guest;
 
+import static io.ashlar.sanity.checks.ProductFeature.NODE_DAEMON;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_DAEMON;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Tier;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -41,7 +41,7 @@ final class Arm64Test {
 
   @Test
   void systemCallAndStoreTestsPass() throws Exception {
-    Path classes = TOP.resolve("replication/target");
+    Path classes = TOP.resolve("replication");
     Path jars = Files.createDirectory(folder.resolve("jars"));
     for (String entry : System.getProperty("java.class.path").split(":", -1)) {
       Path jar = Path.of(entry);
@@ -58,7 +58,7 @@ final class Arm64Test {
               uname -srm
               mkdir -p /dev/shm && mount -t tmpfs tmpfs /dev/shm # for KeptMemoryTest
               /usr/lib/jvm/java-25-openjdk-arm64/bin/java -ea -Xmx768m -XX:TieredStopAtLevel=1 \
-              -Djava.io.tmpdir=/var/lib/ashlar -cp "$1/classes:$1/test-classes:$2/*" \
+              -Djava.io.tmpdir=/var/lib/ashlar -cp "$(printf '%s:' "$1"/{common,engine}/target/{,test-}classes)$2/*" \
               org.junit.platform.console.ConsoleLauncher execute --disable-ansi-colors --fail-if-no-tests $3
               """,
               classes,

@@ -1,21 +1,21 @@
 package io.ashlar.sanity.guest;
 
+import static io.ashlar.sanity.checks.ProductFeature.FRONT_ENDS;
 import static io.ashlar.sanity.cluster.CsiVolume.BLOCK;
 import static io.ashlar.sanity.cluster.CsiVolume.EXT4;
 import static io.ashlar.sanity.cluster.CsiVolume.XFS;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Nodes;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Tier;
+import io.ashlar.sanity.fixture.Nodes;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,17 +1,17 @@
 package io.ashlar.sanity.guest;
 
+import static io.ashlar.sanity.checks.ProductFeature.FRONT_ENDS;
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

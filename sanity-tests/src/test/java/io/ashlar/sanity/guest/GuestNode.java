@@ -2,8 +2,8 @@ package io.ashlar.sanity.guest;
 
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.DevCluster;
-import io.ashlar.sanity.internal.fixture.Checkout;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Checkout;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

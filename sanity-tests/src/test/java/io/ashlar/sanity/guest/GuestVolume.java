@@ -8,7 +8,7 @@ import io.ashlar.csi.v1.NodeExpandVolumeRequest;
 import io.ashlar.csi.v1.NodeGrpc;
 import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

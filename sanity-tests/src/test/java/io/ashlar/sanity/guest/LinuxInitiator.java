@@ -1,11 +1,11 @@
 package io.ashlar.sanity.guest;
 
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.util.Map;
 
 /** open-iscsi in a guest uses an export of one of that guest's volumes. */

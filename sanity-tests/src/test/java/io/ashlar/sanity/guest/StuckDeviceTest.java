@@ -1,16 +1,16 @@
 package io.ashlar.sanity.guest;
 
+import static io.ashlar.sanity.checks.ProductFeature.FRONT_ENDS;
+import static io.ashlar.sanity.checks.ProductFeature.HEALTH;
 import static io.ashlar.sanity.cluster.CsiVolume.BLOCK;
-import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.HEALTH;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Nodes;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Tier;
+import io.ashlar.sanity.fixture.Nodes;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.util.Base64;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,19 +1,19 @@
 package io.ashlar.sanity.health;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.HEALTH;
-import static io.ashlar.sanity.internal.checks.ProductFeature.RECOVERY;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SCHEDULES;
-import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
-import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
+import static io.ashlar.sanity.checks.ProductFeature.HEALTH;
+import static io.ashlar.sanity.checks.ProductFeature.RECOVERY;
+import static io.ashlar.sanity.checks.ProductFeature.SCHEDULES;
+import static io.ashlar.sanity.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.fixture.Mounts.unmountAndDetach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Sharing;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Sharing;
-import io.ashlar.sanity.internal.fixture.Advice;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Advice;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

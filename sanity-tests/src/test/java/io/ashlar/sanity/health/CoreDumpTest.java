@@ -1,12 +1,12 @@
 package io.ashlar.sanity.health;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.ENCRYPTION;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.checks.ProductFeature.ENCRYPTION;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Checkout;
-import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.fixture.Checkout;
+import io.ashlar.sanity.fixture.Scenario;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,14 +1,14 @@
 package io.ashlar.sanity.health;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.HEALTH;
+import static io.ashlar.sanity.checks.ProductFeature.HEALTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.PoolFiller;
 import io.ashlar.sanity.compat.Release;
+import io.ashlar.sanity.fixture.Scenario;
 import io.ashlar.sanity.health.FaultyCluster.Undo;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

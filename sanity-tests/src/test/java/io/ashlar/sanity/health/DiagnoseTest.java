@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.fixture.Scenario;
 import io.ashlar.sanity.health.FaultyCluster.Undo;
-import io.ashlar.sanity.internal.fixture.Scenario;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,14 +1,14 @@
 package io.ashlar.sanity.health;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.REPLICATION;
-import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.checks.ProductFeature.REPLICATION;
+import static io.ashlar.sanity.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.Beside;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.fixture.Scenario;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.FutureTask;

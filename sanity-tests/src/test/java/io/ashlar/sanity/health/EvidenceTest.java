@@ -1,17 +1,17 @@
 package io.ashlar.sanity.health;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.HEALTH;
+import static io.ashlar.sanity.checks.ProductFeature.HEALTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Checkout;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.StandingConditions;
-import io.ashlar.sanity.internal.fixture.StandingConditions.Condition;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Checkout;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.StandingConditions;
+import io.ashlar.sanity.fixture.StandingConditions.Condition;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

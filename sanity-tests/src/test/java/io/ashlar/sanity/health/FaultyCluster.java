@@ -1,15 +1,15 @@
 package io.ashlar.sanity.health;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

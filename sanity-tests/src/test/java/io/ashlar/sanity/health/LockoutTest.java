@@ -1,12 +1,12 @@
 package io.ashlar.sanity.health;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.ACCESS;
+import static io.ashlar.sanity.checks.ProductFeature.ACCESS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Advice;
-import io.ashlar.sanity.internal.fixture.Scenario;
+import io.ashlar.sanity.fixture.Advice;
+import io.ashlar.sanity.fixture.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,18 +1,18 @@
 package io.ashlar.sanity.health;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.HEALTH;
-import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_DAEMON;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.checks.ProductFeature.HEALTH;
+import static io.ashlar.sanity.checks.ProductFeature.NODE_DAEMON;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Advice;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.StandingConditions;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Advice;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.StandingConditions;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.ashlar.sanity.health;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_DAEMON;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.checks.ProductFeature.FRONT_ENDS;
+import static io.ashlar.sanity.checks.ProductFeature.NODE_DAEMON;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,15 +1,15 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.KUBERNETES_INTEGRATION;
-import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SCHEDULES;
+import static io.ashlar.sanity.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.checks.ProductFeature.KUBERNETES_INTEGRATION;
+import static io.ashlar.sanity.checks.ProductFeature.RESTORES;
+import static io.ashlar.sanity.checks.ProductFeature.SCHEDULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.backup.S3Server;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Sharing;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Sharing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;

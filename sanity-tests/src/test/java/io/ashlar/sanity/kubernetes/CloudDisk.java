@@ -1,6 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.run;
+import static io.ashlar.sanity.fixture.Checkout.run;
 
 import io.grpc.Status;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.checks.ProductFeature.FAILOVER;
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ final class DisturbanceTest extends KubernetesScenario {
   /** About twice the time after which the pod would fail over from a lost node. */
   private static final Duration FAULT = Duration.ofSeconds(35);
 
-  private static final String HOLDER = "io.ashlar.node.frontend.fuse.holder.HolderMain";
+  private static final String HOLDER = "io.ashlar.node.holder.HolderMain";
 
   private Writer writer;
   private String node;

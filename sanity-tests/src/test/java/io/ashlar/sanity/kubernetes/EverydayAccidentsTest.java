@@ -1,14 +1,14 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.CLONES;
-import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SPACE;
+import static io.ashlar.sanity.checks.ProductFeature.CLONES;
+import static io.ashlar.sanity.checks.ProductFeature.MOUNTS;
+import static io.ashlar.sanity.checks.ProductFeature.SPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Tier;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Tier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;

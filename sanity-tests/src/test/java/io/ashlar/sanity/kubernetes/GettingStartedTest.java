@@ -2,9 +2,9 @@ package io.ashlar.sanity.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
 import io.ashlar.sanity.cluster.Commands;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

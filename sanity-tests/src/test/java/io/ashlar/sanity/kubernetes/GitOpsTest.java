@@ -2,8 +2,8 @@ package io.ashlar.sanity.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

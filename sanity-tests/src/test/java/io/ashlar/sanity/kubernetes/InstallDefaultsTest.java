@@ -1,11 +1,11 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.ENCRYPTION;
+import static io.ashlar.sanity.checks.ProductFeature.ENCRYPTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.FeatureLevel;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

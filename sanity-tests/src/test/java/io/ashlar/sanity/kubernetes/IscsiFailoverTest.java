@@ -1,15 +1,15 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.checks.ProductFeature.ISCSI;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.ISCSI;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.Report;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Tier;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.FutureTask;

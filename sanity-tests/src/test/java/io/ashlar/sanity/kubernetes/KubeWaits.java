@@ -1,6 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Waits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -1,11 +1,11 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.HEALTH;
-import static io.ashlar.sanity.internal.checks.ProductFeature.PLACEMENT;
+import static io.ashlar.sanity.checks.ProductFeature.HEALTH;
+import static io.ashlar.sanity.checks.ProductFeature.PLACEMENT;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.fixture.Advice;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.fixture.Advice;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import static io.ashlar.sanity.cluster.Report.say;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.sanity.cluster.Commands;
-import io.ashlar.sanity.internal.fixture.Checkout;
+import io.ashlar.sanity.fixture.Checkout;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,18 +1,18 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.checks.ProductFeature.FAILOVER;
+import static io.ashlar.sanity.checks.ProductFeature.KUBERNETES_INTEGRATION;
+import static io.ashlar.sanity.checks.ProductFeature.UPGRADES;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
-import static io.ashlar.sanity.internal.checks.ProductFeature.KUBERNETES_INTEGRATION;
-import static io.ashlar.sanity.internal.checks.ProductFeature.UPGRADES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.compat.Release;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

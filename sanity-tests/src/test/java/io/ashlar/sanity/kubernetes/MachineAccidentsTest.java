@@ -1,6 +1,6 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.run;
+import static io.ashlar.sanity.fixture.Checkout.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

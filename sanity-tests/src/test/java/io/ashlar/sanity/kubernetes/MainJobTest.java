@@ -1,12 +1,12 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.checks.ProductFeature.FAILOVER;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;

@@ -1,14 +1,14 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.MIGRATION;
+import static io.ashlar.sanity.checks.ProductFeature.MIGRATION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Sharing;
 import io.ashlar.sanity.cluster.Commands;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Sharing;
-import io.ashlar.sanity.internal.fixture.Advice;
+import io.ashlar.sanity.fixture.Advice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
-import static io.ashlar.sanity.internal.checks.ProductFeature.PLACEMENT;
+import static io.ashlar.sanity.checks.ProductFeature.FAILOVER;
+import static io.ashlar.sanity.checks.ProductFeature.PLACEMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

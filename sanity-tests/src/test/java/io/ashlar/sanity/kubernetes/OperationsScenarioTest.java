@@ -1,13 +1,13 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.UNDO;
+import static io.ashlar.sanity.checks.ProductFeature.UNDO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.sanity.backup.S3Server;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Sharing;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Sharing;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.PLACEMENT;
-import static io.ashlar.sanity.internal.checks.ProductFeature.VOLUMES;
+import static io.ashlar.sanity.checks.ProductFeature.PLACEMENT;
+import static io.ashlar.sanity.checks.ProductFeature.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Sharing;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Sharing;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -1,12 +1,12 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.FRONT_ENDS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
+import static io.ashlar.sanity.checks.ProductFeature.FRONT_ENDS;
+import static io.ashlar.sanity.checks.ProductFeature.MOUNTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Tier;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Tier;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;

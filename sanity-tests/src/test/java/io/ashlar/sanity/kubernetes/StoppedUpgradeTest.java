@@ -1,13 +1,13 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.UPGRADES;
+import static io.ashlar.sanity.checks.ProductFeature.UPGRADES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
 import io.ashlar.sanity.compat.Release;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

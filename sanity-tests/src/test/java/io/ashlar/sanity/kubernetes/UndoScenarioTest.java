@@ -1,14 +1,14 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.CLONES;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SNAPSHOTS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.UNDO;
+import static io.ashlar.sanity.checks.ProductFeature.CLONES;
+import static io.ashlar.sanity.checks.ProductFeature.SNAPSHOTS;
+import static io.ashlar.sanity.checks.ProductFeature.UNDO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Sharing;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Sharing;
 import java.time.Instant;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,13 +1,13 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.BACKUPS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
+import static io.ashlar.sanity.checks.ProductFeature.BACKUPS;
+import static io.ashlar.sanity.checks.ProductFeature.RESTORES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Tier;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,9 +48,9 @@ final class VeleroTest extends EcosystemScenario {
                 .formatted(ClusterMinio.ACCESS_KEY, ClusterMinio.SECRET_KEY));
     velero(
         ("install --image=%1$s --plugins=%1$s --provider=aws --bucket=velero --secret-file=%2$s"
-             + " --features=EnableCSI --use-node-agent --use-volume-snapshots=false"
-             + " --velero-pod-cpu-request=50m"
-             + " --backup-location-config=region=us-east-1,s3ForcePathStyle=true,s3Url=http://%3$s")
+                + " --features=EnableCSI --use-node-agent --use-volume-snapshots=false"
+                + " --velero-pod-cpu-request=50m"
+                + " --backup-location-config=region=us-east-1,s3ForcePathStyle=true,s3Url=http://%3$s")
             .formatted(Kube.image("velero"), credentials, minio.address()));
     ensureInstalled();
     kube.kubectl("apply", "-f", kube.top().resolve("deploy/examples/velero.yaml").toString());

@@ -1,12 +1,12 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.FAILOVER;
-import static io.ashlar.sanity.internal.checks.ProductFeature.NODE_DAEMON;
+import static io.ashlar.sanity.checks.ProductFeature.FAILOVER;
+import static io.ashlar.sanity.checks.ProductFeature.NODE_DAEMON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.checks.ProductFeature.PLACEMENT;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.PLACEMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Checkout;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Tier;
+import io.ashlar.sanity.fixture.Checkout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

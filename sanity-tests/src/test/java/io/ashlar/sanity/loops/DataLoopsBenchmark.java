@@ -2,16 +2,16 @@ package io.ashlar.sanity.loops;
 
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
-import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.fixture.Mounts.unmountAndDetach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

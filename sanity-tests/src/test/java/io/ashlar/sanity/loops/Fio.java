@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

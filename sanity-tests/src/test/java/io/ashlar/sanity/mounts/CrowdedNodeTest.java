@@ -1,16 +1,16 @@
 package io.ashlar.sanity.mounts;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.METRICS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SPACE;
+import static io.ashlar.sanity.checks.ProductFeature.METRICS;
+import static io.ashlar.sanity.checks.ProductFeature.MOUNTS;
+import static io.ashlar.sanity.checks.ProductFeature.SPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;

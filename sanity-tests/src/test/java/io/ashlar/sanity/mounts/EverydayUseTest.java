@@ -1,13 +1,13 @@
 package io.ashlar.sanity.mounts;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.VOLUMES;
+import static io.ashlar.sanity.checks.ProductFeature.MOUNTS;
+import static io.ashlar.sanity.checks.ProductFeature.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.compat.Release;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

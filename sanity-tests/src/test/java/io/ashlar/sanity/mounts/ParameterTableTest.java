@@ -1,8 +1,8 @@
 package io.ashlar.sanity.mounts;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.MOUNTS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.RESTORES;
-import static io.ashlar.sanity.internal.checks.ProductFeature.VOLUMES;
+import static io.ashlar.sanity.checks.ProductFeature.MOUNTS;
+import static io.ashlar.sanity.checks.ProductFeature.RESTORES;
+import static io.ashlar.sanity.checks.ProductFeature.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,10 +11,10 @@ import io.ashlar.csi.v1.CreateSnapshotRequest;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.Snapshot;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Waits;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Files;
 import java.util.ArrayList;

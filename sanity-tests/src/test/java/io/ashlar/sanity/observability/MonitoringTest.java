@@ -1,18 +1,18 @@
 package io.ashlar.sanity.observability;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.METRICS;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.checks.ProductFeature.METRICS;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static io.ashlar.sanity.observability.SampleVolumes.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.PoolFiller;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Nodes;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Nodes;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;

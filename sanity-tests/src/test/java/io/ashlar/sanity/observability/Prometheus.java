@@ -1,6 +1,6 @@
 package io.ashlar.sanity.observability;
 
-import static io.ashlar.sanity.internal.fixture.Waits.awaitValue;
+import static io.ashlar.sanity.fixture.Waits.awaitValue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

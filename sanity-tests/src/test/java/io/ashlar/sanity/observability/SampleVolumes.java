@@ -2,7 +2,7 @@ package io.ashlar.sanity.observability;
 
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,17 +1,17 @@
 package io.ashlar.sanity.observability;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
-import static io.ashlar.sanity.internal.fixture.Mounts.unmountAndDetach;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.fixture.Mounts.unmountAndDetach;
 import static io.ashlar.sanity.observability.SampleVolumes.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Check(
     name = "64-web-ui",
     tools = "tests browser",
-    paths = {"^controller/ui/", "^controller/src/main/resources/"},
+    paths = {"^controller/ui/", "^controller/daemon/src/main/resources/"},
     before = {
       "controller/ui/scripts/install --dev",
       "controller/ui/build",

@@ -1,14 +1,14 @@
 package io.ashlar.sanity.operator;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.COMPARISON;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.checks.ProductFeature.COMPARISON;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.compat.Release;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.ashlar.sanity.operator;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.fixture.Checkout;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.fixture.Checkout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.ashlar.sanity.operator;
 
-import static io.ashlar.sanity.internal.checks.ProductFeature.ACCESS;
-import static io.ashlar.sanity.internal.checks.ProductFeature.API;
-import static io.ashlar.sanity.internal.fixture.Checkout.locate;
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.checks.ProductFeature.ACCESS;
+import static io.ashlar.sanity.checks.ProductFeature.API;
+import static io.ashlar.sanity.fixture.Checkout.locate;
+import static io.ashlar.sanity.fixture.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.ashlar.sanity.operator;
 
 import io.ashlar.sanity.cluster.Commands;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

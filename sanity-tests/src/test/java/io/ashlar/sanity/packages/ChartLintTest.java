@@ -1,14 +1,14 @@
 package io.ashlar.sanity.packages;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Checkout.locate;
-import static io.ashlar.sanity.internal.fixture.Checkout.shell;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.locate;
+import static io.ashlar.sanity.fixture.Checkout.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.ashlar.sanity.packages;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
-import static io.ashlar.sanity.internal.fixture.Checkout.locate;
-import static io.ashlar.sanity.internal.fixture.Checkout.shell;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.locate;
+import static io.ashlar.sanity.fixture.Checkout.shell;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.ashlar.sanity.packages;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -34,7 +34,7 @@ final class InventoryTest {
             it ->
                 it.endsWith(".jar")
                     && !it.matches(
-                        "(cli|controller|csi-proto|node|picocli|replication|server)-[0-9.]+jar"))
+                        "(backup|cli|common|controller|csi-proto|engine|node|picocli|server)-[0-9.]+jar"))
         .isNotEmpty()
         .allMatch(
             jar ->

@@ -1,6 +1,6 @@
 package io.ashlar.sanity.packages;
 
-import static io.ashlar.sanity.internal.fixture.Waits.await;
+import static io.ashlar.sanity.fixture.Waits.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

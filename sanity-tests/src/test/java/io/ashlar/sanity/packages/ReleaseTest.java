@@ -1,17 +1,17 @@
 package io.ashlar.sanity.packages;
 
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import io.ashlar.sanity.guest.Guest;
 import io.ashlar.sanity.guest.GuestImage;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Need;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

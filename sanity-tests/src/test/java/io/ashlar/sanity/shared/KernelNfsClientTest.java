@@ -1,9 +1,9 @@
 package io.ashlar.sanity.shared;
 
+import static io.ashlar.sanity.checks.ProductFeature.SHARES;
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SHARES;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,17 +11,17 @@ import io.ashlar.csi.v1.NodeGetVolumeStatsRequest;
 import io.ashlar.csi.v1.NodeGrpc;
 import io.ashlar.csi.v1.NodePublishVolumeRequest;
 import io.ashlar.csi.v1.NodeUnpublishVolumeRequest;
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.Report;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
 import io.ashlar.sanity.guest.Guest;
 import io.ashlar.sanity.guest.GuestImage;
 import io.ashlar.sanity.guest.GuestNode;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

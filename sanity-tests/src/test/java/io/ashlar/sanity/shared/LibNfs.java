@@ -3,7 +3,7 @@ package io.ashlar.sanity.shared;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.gateway.LoopbackAddresses;
 import io.ashlar.sanity.cluster.Commands;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.Waits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,20 +1,20 @@
 package io.ashlar.sanity.shared;
 
+import static io.ashlar.sanity.checks.ProductFeature.SHARES;
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.checks.ProductFeature.SHARES;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.checks.Check;
+import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.fixture.Nodes;
+import io.ashlar.sanity.fixture.Scenario;
+import io.ashlar.sanity.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Waits;
 import io.ashlar.sanity.guest.Guest;
 import io.ashlar.sanity.guest.GuestImage;
 import io.ashlar.sanity.guest.GuestNode;
-import io.ashlar.sanity.internal.checks.Check;
-import io.ashlar.sanity.internal.checks.Check.Tier;
-import io.ashlar.sanity.internal.fixture.Nodes;
-import io.ashlar.sanity.internal.fixture.Scenario;
-import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.sanity.internal.fixture.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ashlar.sanity.shared;
 
-import static io.ashlar.sanity.internal.fixture.Waits.awaitValue;
+import static io.ashlar.sanity.fixture.Waits.awaitValue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.csi.v1.ControllerExpandVolumeRequest;

@@ -1,12 +1,12 @@
 package io.ashlar.sanity.space;
 
-import static io.ashlar.sanity.internal.fixture.Mounts.attachAndMount;
+import static io.ashlar.sanity.fixture.Mounts.attachAndMount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.PoolFiller;
-import io.ashlar.sanity.internal.fixture.TestCluster;
-import io.ashlar.sanity.internal.fixture.Waits;
+import io.ashlar.sanity.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.ashlar.sanity.tour;
 
 import static io.ashlar.sanity.cluster.Report.say;
-import static io.ashlar.sanity.internal.fixture.Checkout.TOP;
+import static io.ashlar.sanity.fixture.Checkout.TOP;
 
-import io.ashlar.sanity.internal.fixture.Checkout;
-import io.ashlar.sanity.internal.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Checkout;
+import io.ashlar.sanity.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.ashlar.sanity.tour;
 
-import io.ashlar.sanity.internal.checks.ProductFeature;
+import io.ashlar.sanity.checks.ProductFeature;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

@@ -3,7 +3,7 @@ package io.ashlar.node.frontend.driver;
 import io.ashlar.node.frontend.DeviceFlush;
 import io.ashlar.node.frontend.DeviceStalledException;
 import io.ashlar.node.frontend.ExposedDevice;
-import io.ashlar.node.frontend.internal.queue.KernelQueue;
+import io.ashlar.node.frontend.queue.KernelQueue;
 import io.ashlar.sys.DeviceNodes;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.FrontEnd;
-import io.ashlar.node.frontend.internal.queue.KernelQueue;
+import io.ashlar.node.frontend.queue.KernelQueue;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.mount.MountTable;
 import java.io.IOException;

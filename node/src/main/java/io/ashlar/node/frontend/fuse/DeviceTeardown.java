@@ -2,12 +2,12 @@ package io.ashlar.node.frontend.fuse;
 
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.DeviceFlush;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
+import io.ashlar.node.holder.DescriptorKeeper.HeldKey;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
-import io.ashlar.node.mount.internal.PageCache;
+import io.ashlar.node.mount.PageCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

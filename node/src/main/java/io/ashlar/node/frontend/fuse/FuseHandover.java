@@ -1,7 +1,7 @@
 package io.ashlar.node.frontend.fuse;
 
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.Held;
+import io.ashlar.node.holder.DescriptorKeeper;
+import io.ashlar.node.holder.DescriptorKeeper.Held;
 import io.ashlar.sys.FuseChannel;
 import java.io.IOException;
 import java.time.Duration;

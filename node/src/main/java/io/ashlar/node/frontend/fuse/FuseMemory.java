@@ -3,7 +3,7 @@ package io.ashlar.node.frontend.fuse;
 import io.ashlar.block.AlignedPool;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
-import io.ashlar.node.frontend.internal.queue.RequestBudget;
+import io.ashlar.node.frontend.queue.RequestBudget;
 import io.ashlar.sys.DirectMemory;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;

@@ -2,7 +2,7 @@ package io.ashlar.node.frontend.fuse;
 
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.ExposedDevice;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
+import io.ashlar.node.holder.DescriptorKeeper.HeldKey;
 import io.ashlar.sys.FuseChannel;
 import java.nio.file.Path;
 import java.util.List;

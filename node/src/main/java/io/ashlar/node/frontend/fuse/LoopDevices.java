@@ -3,7 +3,7 @@ package io.ashlar.node.frontend.fuse;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ashlar.guard.RareLog;
 import io.ashlar.node.mount.ChildProcess;
-import io.ashlar.node.mount.internal.PageCache;
+import io.ashlar.node.mount.PageCache;
 import io.ashlar.sys.DeviceNodes;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

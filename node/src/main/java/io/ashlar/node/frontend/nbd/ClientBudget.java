@@ -1,7 +1,7 @@
 package io.ashlar.node.frontend.nbd;
 
 import io.ashlar.node.frontend.MemoryBudget;
-import io.ashlar.node.frontend.internal.queue.Backpressure;
+import io.ashlar.node.frontend.queue.Backpressure;
 
 /**
  * The memory of an {@link NbdServer}'s clients. They get no minimum beyond the reserve, because one

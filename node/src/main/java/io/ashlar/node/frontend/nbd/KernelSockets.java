@@ -4,7 +4,7 @@ import io.ashlar.block.BlockDevice;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.frontend.driver.SysfsDisk;
-import io.ashlar.node.frontend.internal.queue.RequestBudget;
+import io.ashlar.node.frontend.queue.RequestBudget;
 import io.ashlar.sys.FileDescriptorIo;
 import io.ashlar.sys.SocketPair;
 import io.netty.channel.Channel;

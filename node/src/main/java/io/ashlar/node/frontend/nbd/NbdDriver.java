@@ -8,7 +8,7 @@ import io.ashlar.node.frontend.driver.BlockDriver;
 import io.ashlar.node.frontend.driver.DeviceId;
 import io.ashlar.node.frontend.driver.KernelModules;
 import io.ashlar.node.frontend.driver.SysfsDisk;
-import io.ashlar.node.frontend.internal.queue.RequestBudget;
+import io.ashlar.node.frontend.queue.RequestBudget;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.sys.Errno;

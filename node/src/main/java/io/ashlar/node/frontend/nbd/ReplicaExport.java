@@ -12,11 +12,11 @@ import io.ashlar.block.DeviceGeometry;
 import io.ashlar.block.MappedRuns;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
+import io.ashlar.codec.BlockDecoder;
 import io.ashlar.env.Timers;
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
-import io.ashlar.seal.Opener;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import java.nio.ByteBuffer;
@@ -37,7 +37,7 @@ public final class ReplicaExport implements BlockDevice {
   private final int snapshot;
   private final PayloadPool pool;
   private final Timers timers;
-  private final Opener opener;
+  private final BlockDecoder opener;
   private long sessions;
 
   /**
@@ -48,7 +48,7 @@ public final class ReplicaExport implements BlockDevice {
     this.snapshot = snapshot;
     this.pool = pool;
     this.timers = timers;
-    this.opener = Opener.ofCopies(pool);
+    this.opener = BlockDecoder.ofCopies(pool);
   }
 
   @Override

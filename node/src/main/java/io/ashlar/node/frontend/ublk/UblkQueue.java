@@ -8,7 +8,7 @@ import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.net.Bugs;
 import io.ashlar.net.DataLoop;
-import io.ashlar.node.frontend.internal.queue.RequestBudget;
+import io.ashlar.node.frontend.queue.RequestBudget;
 import io.ashlar.sys.Capabilities;
 import io.ashlar.sys.CommandRing;
 import io.ashlar.sys.Errno;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
+import io.ashlar.node.holder.DescriptorKeeper.HeldKey;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package io.ashlar.node.frontend.fuse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.frontend.fuse.holder.Holder;
-import io.ashlar.node.frontend.fuse.holder.HolderClient;
-import io.ashlar.node.frontend.internal.queue.RequestBudget;
+import io.ashlar.node.frontend.queue.RequestBudget;
+import io.ashlar.node.holder.Holder;
+import io.ashlar.node.holder.HolderClient;
 import io.ashlar.node.mount.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.fuse.FuseFrontend.Exposure;
-import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
-import io.ashlar.node.frontend.fuse.holder.Holder;
-import io.ashlar.node.frontend.fuse.holder.HolderClient;
+import io.ashlar.node.holder.DescriptorKeeper;
+import io.ashlar.node.holder.Holder;
+import io.ashlar.node.holder.HolderClient;
 import io.ashlar.node.mount.BlankCheck;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.sys.FuseChannel;

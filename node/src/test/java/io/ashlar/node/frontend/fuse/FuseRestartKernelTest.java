@@ -2,7 +2,7 @@ package io.ashlar.node.frontend.fuse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.node.frontend.fuse.holder.HolderMain;
+import io.ashlar.node.holder.HolderMain;
 import io.ashlar.node.mount.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;

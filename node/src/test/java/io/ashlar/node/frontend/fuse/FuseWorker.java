@@ -1,7 +1,7 @@
 package io.ashlar.node.frontend.fuse;
 
 import io.ashlar.model.VolumeId;
-import io.ashlar.node.frontend.fuse.holder.HolderClient;
+import io.ashlar.node.holder.HolderClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

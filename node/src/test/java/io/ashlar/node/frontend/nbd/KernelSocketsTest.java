@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.AlignedPool;
 import io.ashlar.net.DataLoop;
-import io.ashlar.node.frontend.internal.queue.RequestBudget;
+import io.ashlar.node.frontend.queue.RequestBudget;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

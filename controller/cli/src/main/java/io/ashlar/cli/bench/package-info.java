@@ -1,0 +1,2 @@
+/** The load of {@code ashlar bench}, and the Job that runs it on Kubernetes. */
+package io.ashlar.cli.bench;

@@ -1,0 +1,2 @@
+/** Collection and redaction of support bundles. */
+package io.ashlar.cli.bundle;

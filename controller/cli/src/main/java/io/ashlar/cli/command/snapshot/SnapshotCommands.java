@@ -1,0 +1,138 @@
+package io.ashlar.cli.command.snapshot;
+
+import io.ashlar.cli.client.Api;
+import io.ashlar.cli.client.binding.ItemList;
+import io.ashlar.cli.client.generated.NewGroupSnapshot;
+import io.ashlar.cli.client.generated.NewSnapshot;
+import io.ashlar.cli.client.generated.Operations;
+import io.ashlar.cli.client.generated.Snapshot;
+import io.ashlar.cli.command.ClaimFilter;
+import io.ashlar.cli.command.ListVerb;
+import io.ashlar.cli.command.RepeatGuard;
+import io.ashlar.cli.command.Verb;
+import io.ashlar.cli.support.Failure;
+import io.ashlar.cli.view.SnapshotView;
+import io.ashlar.cli.view.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar snapshot}. */
+@Command(
+    name = "snapshot",
+    mixinStandardHelpOptions = true,
+    description = "Takes, lists and deletes snapshots.",
+    subcommands = {
+      SnapshotCommands.Listing.class,
+      SnapshotCommands.Get.class,
+      SnapshotCommands.Create.class,
+      SnapshotDelete.class,
+      SnapshotDeleteRecovered.class
+    })
+public final class SnapshotCommands {
+  private static final View<Snapshot> VIEW = new SnapshotView();
+
+  private SnapshotCommands() {}
+
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "Lists snapshots, the oldest first.")
+  static final class Listing extends ListVerb<Snapshot> {
+    @Option(
+        names = "--volume",
+        paramLabel = "VOLUME",
+        description = "Only snapshots of this volume.",
+        defaultValue = "")
+    private String volume;
+
+    @Mixin private ClaimFilter claims;
+
+    Listing() {
+      super(VIEW, Snapshot::id);
+    }
+
+    @Override
+    protected ItemList<Snapshot> fetch(Api api) throws Failure, InterruptedException {
+      return ItemList.of(api.all(Operations.listSnapshots().volume(volume), Snapshot::created))
+          .filter(claims.byClaim(api, Snapshot::claim));
+    }
+  }
+
+  @Command(
+      name = "get",
+      mixinStandardHelpOptions = true,
+      description = "Shows one snapshot, or lists several.")
+  static final class Get extends Verb {
+    @Parameters(
+        index = "0..*",
+        arity = "1..*",
+        paramLabel = "SNAPSHOT",
+        description = "Its name or id.")
+    private List<String> snapshots;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      printNamed(snapshots, name -> api.call(Operations.getSnapshot(name)), VIEW);
+    }
+  }
+
+  @Command(
+      name = "create",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Takes a snapshot of a volume, attached or not.",
+        "With several volumes, the snapshots are mutually consistent.",
+        "Example: ashlar snapshot create before-upgrade --volume data --volume logs"
+      })
+  static final class Create extends Verb {
+    @Parameters(paramLabel = "NAME", description = "A unique name for the snapshot.")
+    private String name;
+
+    @Option(
+        names = "--volume",
+        paramLabel = "VOLUME",
+        required = true,
+        description = "A volume's name, id or NAMESPACE/CLAIM; may be repeated.")
+    private List<String> volumes = new ArrayList<>();
+
+    @Mixin private RepeatGuard repeat;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      SortedSet<String> ids = new TreeSet<>();
+      for (String volume : volumes) {
+        ids.add(api.call(Operations.getVolume(volume)).id());
+      }
+      repeat.run("snapshot " + name + ids, existing(api, ids.first()), notes(), () -> take(api));
+    }
+
+    /** Only complete snapshots are listed. */
+    private Optional<String> existing(Api api, String volumeId)
+        throws Failure, InterruptedException {
+      String wanted = volumes.size() == 1 ? name : name + "@" + volumeId;
+      return api.all(Operations.listSnapshots().volume(volumeId), Snapshot::id).stream()
+          .filter(it -> it.name().equals(wanted))
+          .findFirst()
+          .map(
+              it ->
+                  "snapshot '%s' already exists: it was taken at %s".formatted(name, it.created()));
+    }
+
+    private void take(Api api) throws Failure, InterruptedException {
+      if (volumes.size() == 1) {
+        NewSnapshot request = NewSnapshot.builder().name(name).volume(volumes.getFirst()).build();
+        print(api.call(Operations.createSnapshot(request)), VIEW);
+      } else {
+        NewGroupSnapshot request = NewGroupSnapshot.builder().name(name).volumes(volumes).build();
+        printList(api.call(Operations.createGroupSnapshot(request)), VIEW);
+      }
+    }
+  }
+}

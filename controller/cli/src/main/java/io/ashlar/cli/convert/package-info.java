@@ -1,0 +1,2 @@
+/** Converts disk images to raw ones. */
+package io.ashlar.cli.convert;

@@ -1,2 +1,0 @@
-/** The load of {@code ashlar bench}, and the Job that runs it on Kubernetes. */
-package io.ashlar.cli.internal.bench;

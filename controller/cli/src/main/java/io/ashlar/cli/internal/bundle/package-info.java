@@ -1,2 +1,0 @@
-/** Collection and redaction of support bundles. */
-package io.ashlar.cli.internal.bundle;

@@ -1,2 +1,0 @@
-/** Restartable operations on a PersistentVolumeClaim and the workloads that use it. */
-package io.ashlar.cli.internal.claim;

@@ -1,9 +1,0 @@
-package io.ashlar.cli.internal.client.binding;
-
-/** A call whose response comes in pages. */
-public interface PagedCall<T extends ApiObject> {
-  /**
-   * @param token from the previous page; empty for the first
-   */
-  Call<? extends Page<T>> after(String token);
-}

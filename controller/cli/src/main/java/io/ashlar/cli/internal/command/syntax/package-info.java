@@ -1,2 +1,0 @@
-/** What applies to all commands: word order and synonyms, usage errors, help and completion. */
-package io.ashlar.cli.internal.command.syntax;

@@ -1,2 +1,0 @@
-/** Converts disk images to raw ones. */
-package io.ashlar.cli.internal.convert;

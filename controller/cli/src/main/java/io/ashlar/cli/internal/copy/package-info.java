@@ -1,2 +1,0 @@
-/** Copies one volume to another, inside the pods of a migration. */
-package io.ashlar.cli.internal.copy;

@@ -1,2 +1,0 @@
-/** Moves a claim to an Ashlar volume (docs/internals/migration.md). */
-package io.ashlar.cli.internal.migrate;

@@ -1,2 +1,0 @@
-/** What all layers of the command line share: its name, errors and exit codes. */
-package io.ashlar.cli.internal;

@@ -1,2 +1,0 @@
-/** Checks of a machine or a Kubernetes cluster before an installation. */
-package io.ashlar.cli.internal.preflight;

@@ -1,2 +1,0 @@
-/** Tables, details and progress lines. Views send no requests. */
-package io.ashlar.cli.internal.view;

@@ -1,0 +1,22 @@
+package io.ashlar.cli.view;
+
+import io.ashlar.cli.client.generated.Restore;
+import java.util.List;
+
+/** Restores, standby volumes and imports as text. */
+public final class RestoreView extends FieldsView<Restore> {
+  @Override
+  public List<String> columns() {
+    return List.of("VOLUME", "STATE", "DATA-AS-OF", "APPLYING", "MESSAGE");
+  }
+
+  @Override
+  List<String> cells(Restore restore) {
+    return List.of(
+        restore.volumeName(),
+        JobProgress.of(restore).annotate(restore.state()),
+        restore.appliedAt().orElse(""),
+        restore.applying(),
+        restore.message());
+  }
+}

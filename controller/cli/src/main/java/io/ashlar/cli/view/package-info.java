@@ -1,0 +1,2 @@
+/** Tables, details and progress lines. Views send no requests. */
+package io.ashlar.cli.view;

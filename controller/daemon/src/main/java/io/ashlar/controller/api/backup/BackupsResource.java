@@ -1,0 +1,160 @@
+package io.ashlar.controller.api.backup;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.api.context.ApiServices;
+import io.ashlar.controller.api.context.Scope;
+import io.ashlar.controller.api.http.AuditLog;
+import io.ashlar.controller.api.http.Json;
+import io.ashlar.controller.api.http.Requests;
+import io.ashlar.controller.api.http.Resource;
+import io.ashlar.controller.api.http.Resource.Route;
+import io.ashlar.controller.api.volume.VolumeRequests;
+import io.ashlar.controller.cluster.history.ClaimHistory;
+import io.ashlar.controller.cluster.history.RestorePoint;
+import io.ashlar.controller.cluster.request.Page;
+import io.ashlar.controller.metadata.Records.Versioned;
+import io.ashlar.controller.protection.backup.Backups;
+import io.ashlar.controller.state.BackupRecord;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeRecord;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** {@code /backups}. Changes return at once; clients poll the backup. */
+public record BackupsResource(ApiServices api, Backups backups) implements Resource {
+  private record Listing(List<BackupJson> items, String next) {}
+
+  private record NewBackup(String name, String target, List<String> volumes, boolean full) {}
+
+  @Override
+  public String name() {
+    return "backups";
+  }
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        new Route(HandlerType.GET, "/backups", "backups were not listed", this::list)
+            .alsoForTenants(),
+        new Route(HandlerType.POST, "/backups", "the backup was not started", this::create),
+        new Route(HandlerType.GET, "/backups/{backup}", "the backup was not read", this::get)
+            .alsoForTenants(),
+        new Route(
+            HandlerType.DELETE, "/backups/{backup}", "the backup was not deleted", this::delete),
+        new Route(
+            HandlerType.POST,
+            "/backups/{backup}/verify",
+            "the backup was not verified",
+            this::verify));
+  }
+
+  private void list(Context exchange) {
+    Requests.requireOnly(exchange, Set.of("limit", "after", "volume", "target", "newestOf"));
+    Optional<String> volume = Requests.query(exchange, "volume");
+    Optional<String> target = Requests.query(exchange, "target");
+    Stream<BackupRecord> wanted =
+        Requests.query(exchange, "newestOf")
+            .map(it -> newestOf(it, Scope.of(exchange)).stream())
+            .orElseGet(() -> backups.list().stream())
+            .filter(Scope.of(exchange)::sees)
+            .filter(it -> target.map(it::isIn).orElse(true))
+            .filter(it -> volume.map(names(it.manifest().volume())::contains).orElse(true));
+    Page<BackupRecord> page =
+        Page.of(
+            wanted,
+            BackupRecord::id,
+            Manifest::isId,
+            Requests.pageSize(exchange),
+            Requests.query(exchange, "after").orElse(""));
+    respond(exchange, page.entries(), page.nextToken());
+  }
+
+  private Optional<BackupRecord> newestOf(String claim, Scope scope) {
+    require(claim.matches("[^/]+/[^/]+"), "invalid claim '%s': expected NAMESPACE/NAME", claim);
+    ClaimHistory history = api.services().histories().ofClaim(claim);
+    List<String> choices =
+        history.branches().reversed().stream()
+            .flatMap(
+                branch ->
+                    branch
+                        .newest(
+                            it ->
+                                it.backup()
+                                    .filter(BackupRecord::good)
+                                    .filter(scope::sees)
+                                    .isPresent())
+                        .stream())
+            .map(RestorePoint::describe)
+            .toList();
+    Optional<BackupRecord> newest = history.newestBackup();
+    if (newest.isEmpty() && !choices.isEmpty()) {
+      throw new RefusedException(
+          RefusedException.Kind.CONFLICT,
+          "the history of claim %s has forked, or its data descends from none of its backups. Name"
+              + " one: %s. 'ashlar volume history %s' lists all",
+          claim,
+          String.join(", or ", choices),
+          claim);
+    }
+    return newest;
+  }
+
+  /** From the manifest: the volume may be gone, or in another cluster. */
+  private static List<String> names(Manifest.Volume volume) {
+    return List.of(
+        volume.id(),
+        volume.name(),
+        volume.namespace() + "/" + volume.claim(),
+        volume.namespace() + ":" + volume.claim());
+  }
+
+  private void create(Context exchange) {
+    NewBackup wanted = Json.read(exchange, NewBackup.class);
+    VolumeRequests.requireName(wanted.name());
+    require(wanted.volumes() != null && !wanted.volumes().contains(null), "volumes are required");
+    List<VolumeRecord> volumes =
+        wanted.volumes().stream().map(api.lookup()::require).map(Versioned::value).toList();
+    backups.targets().requireAvailable(wanted.target());
+    List<BackupRecord> created =
+        backups.create(
+            new Backups.Request(
+                wanted.name(),
+                wanted.target(),
+                volumes,
+                "",
+                new BackupRecord.Options(wanted.full(), false)));
+    if (created.stream().allMatch(it -> it.phase() == BackupRecord.Phase.READY)) {
+      AuditLog.noteRoutine(exchange);
+    }
+    respond(exchange, created, "");
+  }
+
+  private void get(Context exchange) {
+    Json.respond(exchange, 200, Json.TYPE, BackupJson.of(named(exchange)));
+  }
+
+  private void delete(Context exchange) {
+    backups.delete(named(exchange));
+    exchange.status(204);
+  }
+
+  private void verify(Context exchange) {
+    backups.verify(named(exchange));
+    get(exchange);
+  }
+
+  private static BackupRecord named(Context exchange) {
+    return Scope.of(exchange).backup(exchange.pathParam("backup"));
+  }
+
+  private static void respond(Context exchange, List<BackupRecord> items, String next) {
+    Json.respond(
+        exchange, 200, Json.TYPE, new Listing(items.stream().map(BackupJson::of).toList(), next));
+  }
+}

@@ -1,0 +1,2 @@
+/** Backups, targets, schedules, restores and images. */
+package io.ashlar.controller.api.backup;

@@ -1,0 +1,2 @@
+/** Nodes and their disks. */
+package io.ashlar.controller.api.node;

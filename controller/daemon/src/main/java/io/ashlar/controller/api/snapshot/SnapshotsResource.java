@@ -1,0 +1,160 @@
+package io.ashlar.controller.api.snapshot;
+
+import io.ashlar.controller.api.context.ApiServices;
+import io.ashlar.controller.api.context.Scope;
+import io.ashlar.controller.api.http.AuditLog;
+import io.ashlar.controller.api.http.Json;
+import io.ashlar.controller.api.http.Requests;
+import io.ashlar.controller.api.http.Resource;
+import io.ashlar.controller.api.http.Resource.Route;
+import io.ashlar.controller.api.volume.VolumeRequests;
+import io.ashlar.controller.cluster.request.Page;
+import io.ashlar.controller.snapshot.GroupSnapshotService;
+import io.ashlar.controller.snapshot.SnapshotService;
+import io.ashlar.controller.snapshot.TakenSnapshot;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.volume.VolumeLookup;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * {@code /snapshots}. In paths a snapshot is named by its id or by its name. They have no revision:
+ * nothing of them can be changed.
+ */
+public final class SnapshotsResource implements Resource {
+  private static final long RETRY_MILLIS_MAX = 30_000;
+  private static final String SNAPSHOT = "snapshot";
+
+  private final ApiServices context;
+  private final SnapshotService snapshots;
+  private final GroupSnapshotService groups;
+
+  public SnapshotsResource(ApiServices context) {
+    this.context = context;
+    this.snapshots = context.services().snapshots();
+    this.groups = context.services().groupSnapshots();
+  }
+
+  private record Listing(List<SnapshotJson> items, String next) {}
+
+  /**
+   * @param volume its id or name
+   */
+  private record NewSnapshot(String name, String volume) {}
+
+  /**
+   * @param volumes their ids or names
+   */
+  private record NewGroup(String name, List<String> volumes) {}
+
+  @Override
+  public String name() {
+    return "snapshots";
+  }
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        new Route(HandlerType.GET, "/snapshots", "snapshots were not listed", this::list)
+            .alsoForTenants(),
+        new Route(HandlerType.POST, "/snapshots", "the snapshot was not taken", this::create)
+            .alsoForTenants(),
+        new Route(
+                HandlerType.POST, "/group-snapshots", "the group was not taken", this::createGroup)
+            .alsoForTenants(),
+        new Route(HandlerType.GET, "/snapshots/{snapshot}", "the snapshot was not read", this::get)
+            .alsoForTenants(),
+        new Route(
+            HandlerType.DELETE,
+            "/snapshots/{snapshot}",
+            "the snapshot was not deleted",
+            this::delete));
+  }
+
+  private void list(Context exchange) {
+    Requests.requireOnly(exchange, Set.of("limit", "after", "volume"));
+    Scope scope = Scope.of(exchange);
+    Optional<String> volumeId = Requests.query(exchange, "volume").map(it -> volumeId(scope, it));
+    int limit = Requests.pageSize(exchange);
+    String after = Requests.query(exchange, "after").orElse("");
+    Page<TakenSnapshot> page =
+        volumeId
+            .map(id -> snapshots.listOf(id, limit, after, _ -> true))
+            .orElseGet(() -> snapshots.list(limit, after, it -> scope.sees(it.volume())));
+    List<SnapshotJson> items = json(page.entries());
+    Json.respond(exchange, 200, Json.TYPE, new Listing(items, page.nextToken()));
+  }
+
+  private static String volumeId(Scope scope, String reference) {
+    return scope.volume(reference).value().id().value();
+  }
+
+  private List<SnapshotJson> json(List<TakenSnapshot> taken) {
+    VolumeLookup volumes = context.lookup();
+    return taken.stream().map(it -> SnapshotJson.of(it, volumes, snapshots)).toList();
+  }
+
+  private void create(Context exchange) {
+    NewSnapshot wanted = Json.read(exchange, NewSnapshot.class);
+    VolumeRequests.requireName(wanted.name);
+    if (wanted.volume == null) {
+      throw new RefusedException(Kind.INVALID, "volume is missing: want its id or name");
+    }
+    Scope scope = Scope.of(exchange);
+    TakenSnapshot taken =
+        snapshots.create(
+            volumeId(scope, wanted.volume),
+            wanted.name,
+            scope::sees,
+            context.services().deadline());
+    noteIfRepeated(exchange, taken);
+    answer(exchange, taken);
+  }
+
+  /**
+   * A recent snapshot may come from this client's previous request, which was still in progress.
+   */
+  private void noteIfRepeated(Context exchange, TakenSnapshot taken) {
+    if (context.cluster().platform().epochMillis() - taken.snapshot().createdMillis()
+        > RETRY_MILLIS_MAX) {
+      AuditLog.noteRoutine(exchange);
+    }
+  }
+
+  private void createGroup(Context exchange) {
+    NewGroup wanted = Json.read(exchange, NewGroup.class);
+    VolumeRequests.requireName(wanted.name);
+    if (wanted.volumes == null || wanted.volumes.contains(null)) {
+      throw new RefusedException(Kind.INVALID, "volumes are missing: want their ids or names");
+    }
+    Scope scope = Scope.of(exchange);
+    List<TakenSnapshot> members =
+        groups.create(
+            wanted.name,
+            wanted.volumes.stream().map(it -> volumeId(scope, it)).toList(),
+            scope::sees,
+            context.services().deadline());
+    members.forEach(it -> noteIfRepeated(exchange, it));
+    Json.respond(exchange, 200, Json.TYPE, new Listing(json(members), ""));
+  }
+
+  private void get(Context exchange) {
+    answer(exchange, Scope.of(exchange).snapshot(exchange.pathParam(SNAPSHOT)));
+  }
+
+  private void delete(Context exchange) {
+    TakenSnapshot taken = snapshots.requireByIdOrName(exchange.pathParam(SNAPSHOT));
+    AuditLog.noteName(exchange, SNAPSHOT, taken.snapshot().name());
+    snapshots.delete(taken.id());
+    exchange.status(204);
+  }
+
+  private void answer(Context exchange, TakenSnapshot taken) {
+    AuditLog.noteVolume(exchange, taken.volume().id().value());
+    Json.respond(exchange, 200, Json.TYPE, SnapshotJson.of(taken, context.lookup(), snapshots));
+  }
+}

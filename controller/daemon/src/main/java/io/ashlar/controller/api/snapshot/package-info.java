@@ -1,0 +1,2 @@
+/** Snapshots and group snapshots. */
+package io.ashlar.controller.api.snapshot;

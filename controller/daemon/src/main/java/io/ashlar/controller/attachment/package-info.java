@@ -1,0 +1,2 @@
+/** Attaches volumes to nodes, and detaches them. */
+package io.ashlar.controller.attachment;

@@ -1,0 +1,201 @@
+package io.ashlar.controller.csi;
+
+import io.ashlar.controller.attachment.AttachRequest;
+import io.ashlar.controller.attachment.AttachmentService;
+import io.ashlar.controller.cluster.request.Checks;
+import io.ashlar.controller.cluster.request.Deadline;
+import io.ashlar.controller.cluster.request.VolumeUses;
+import io.ashlar.controller.service.Services;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.controller.volume.SizeRange;
+import io.ashlar.controller.volume.VolumeRequest;
+import io.ashlar.csi.v1.CapacityRange;
+import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
+import io.ashlar.csi.v1.ControllerUnpublishVolumeRequest;
+import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.csi.v1.Topology;
+import io.ashlar.csi.v1.VolumeCapability;
+import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
+import io.ashlar.csi.v1.VolumeContentSource;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads CSI requests into the services' types, and checks what only CSI can get wrong. */
+public final class CsiCalls {
+  /** Time for the response, so that the caller gets a reason instead of its own timeout. */
+  private static final Duration RESPONSE_MARGIN = Duration.ofMillis(200);
+
+  private static final int FLAGS_BYTES_MAX = 4096;
+
+  /** With these, SMB and FAT mounts set the owner and mode of all files. */
+  private static final Pattern OWNER_OPTION =
+      Pattern.compile("(?:^|,)(uid|gid|dir_mode|file_mode|umask|dmask|fmask)=");
+
+  private CsiCalls() {}
+
+  /** For the gRPC call on this thread. */
+  public static Deadline deadline(Services services) {
+    io.grpc.Deadline call = io.grpc.Context.current().getDeadline();
+    Deadline longest = services.deadline();
+    return call == null
+        ? longest
+        : longest.atMost(
+            Duration.ofNanos(call.timeRemaining(TimeUnit.NANOSECONDS)).minus(RESPONSE_MARGIN));
+  }
+
+  public static VolumeRequest volumeRequest(CreateVolumeRequest request) {
+    Checks.requireName(request.getName());
+    request.getVolumeCapabilitiesList().forEach(CsiCalls::requireNoOwnerOption);
+    return new VolumeRequest(
+        request.getName(),
+        size(request.getCapacityRange()),
+        request.getVolumeCapabilitiesList().stream().map(CsiCalls::requireUse).toList(),
+        request.getParametersMap(),
+        request.getMutableParamsMap(),
+        request.getSecretsMap(),
+        source(request),
+        new VolumeRequest.Topology(
+            segments(request.getAccessibilityRequirements().getRequisiteList()),
+            segments(request.getAccessibilityRequirements().getPreferredList())));
+  }
+
+  /** The claim would bind, and never mount. The NFS mount of a shared claim ignores them. */
+  private static void requireNoOwnerOption(VolumeCapability capability) {
+    if (use(capability).multiNode()) {
+      return;
+    }
+    for (String flag : capability.getMount().getMountFlagsList()) {
+      Matcher option = OWNER_OPTION.matcher(flag);
+      if (option.find()) {
+        throw Checks.invalid(
+            "ext4 and XFS have no mount option '%s': use a class without it, and set"
+                + " securityContext.fsGroup in the pod instead",
+            option.group(1));
+      }
+    }
+  }
+
+  private static VolumeRequest.Source source(CreateVolumeRequest request) {
+    if (!request.hasVolumeContentSource()) {
+      return new VolumeRequest.Empty();
+    }
+    VolumeContentSource source = request.getVolumeContentSource();
+    return switch (source.getTypeCase()) {
+      case SNAPSHOT -> new VolumeRequest.FromSnapshot(source.getSnapshot().getSnapshotId());
+      case VOLUME -> new VolumeRequest.FromVolume(source.getVolume().getVolumeId());
+      case TYPE_NOT_SET ->
+          throw Checks.invalid("volume_content_source must name a snapshot or a volume");
+    };
+  }
+
+  private static List<Map<String, String>> segments(List<Topology> topologies) {
+    return topologies.stream().map(it -> Map.copyOf(it.getSegmentsMap())).toList();
+  }
+
+  public static SizeRange size(CapacityRange range) {
+    return new SizeRange(range.getRequiredBytes(), range.getLimitBytes());
+  }
+
+  public static VolumeRecord publish(Services services, ControllerPublishVolumeRequest request) {
+    Checks.requireVolumeId(request.getVolumeId());
+    Checks.requireNodeId(request.getNodeId());
+    if (!request.hasVolumeCapability()) {
+      throw Checks.invalid("volume_capability is required");
+    }
+    AttachRequest attach =
+        new AttachRequest(
+            request.getVolumeId(),
+            request.getNodeId(),
+            requireUse(request.getVolumeCapability()),
+            request.getReadonly());
+    try {
+      return services.attachments().attach(attach, deadline(services));
+    } catch (RefusedException refused) {
+      throw forAttacher(refused);
+    }
+  }
+
+  public static void unpublish(Services services, ControllerUnpublishVolumeRequest request) {
+    if (isForPredecessor(services, request)) {
+      return;
+    }
+    try {
+      services.attachments().detach(request.getVolumeId(), request.getNodeId(), deadline(services));
+    } catch (RefusedException refused) {
+      throw forAttacher(refused);
+    }
+  }
+
+  private static boolean isForPredecessor(
+      Services services, ControllerUnpublishVolumeRequest request) {
+    VolumeId volume;
+    NodeId node;
+    try {
+      volume = new VolumeId(request.getVolumeId());
+      node = new NodeId(request.getNodeId());
+    } catch (IllegalArgumentException notOneAttachment) {
+      return false;
+    }
+    return services
+        .ports()
+        .trash()
+        .claims()
+        .filter(it -> it.detachesPredecessor(volume, node))
+        .isPresent();
+  }
+
+  /** A fence that outlasts a CSI call waits for an unreachable replica. */
+  private static RefusedException forAttacher(RefusedException refused) {
+    return refused.getCause() instanceof AttachmentService.FencePending
+        ? new RefusedException(Kind.UNREACHABLE, "%s", refused.getMessage())
+        : refused;
+  }
+
+  public static VolumeUse requireUse(VolumeCapability capability) {
+    Optional<String> reason = unsupportedReason(capability);
+    if (reason.isPresent()) {
+      throw Checks.invalid("%s", reason.get());
+    }
+    return use(capability);
+  }
+
+  /** Empty if the driver supports the capability. */
+  public static Optional<String> unsupportedReason(VolumeCapability capability) {
+    if (!capability.hasBlock() && !capability.hasMount()) {
+      return Optional.of("volume_capability needs an access_type, block or mount");
+    }
+    Mode mode = capability.getAccessMode().getMode();
+    if (mode == Mode.UNKNOWN || mode == Mode.UNRECOGNIZED) {
+      return Optional.of("volume_capability needs an access_mode");
+    }
+    return VolumeUses.unsupportedReason(use(capability))
+        .or(() -> unsupportedReason(capability.getMount()));
+  }
+
+  private static Optional<String> unsupportedReason(VolumeCapability.MountVolume mount) {
+    if (!mount.getVolumeMountGroup().isEmpty()) {
+      return Optional.of("volume_mount_group is not supported");
+    }
+    int flagBytes = mount.getMountFlagsList().stream().mapToInt(String::length).sum();
+    return flagBytes > FLAGS_BYTES_MAX
+        ? Optional.of("mount_flags have more than " + FLAGS_BYTES_MAX + " bytes")
+        : Optional.empty();
+  }
+
+  private static VolumeUse use(VolumeCapability capability) {
+    String mode = capability.getAccessMode().getMode().name();
+    return capability.hasBlock()
+        ? VolumeUses.block(mode)
+        : VolumeUses.mount(capability.getMount().getFsType(), mode);
+  }
+}

@@ -1,0 +1,64 @@
+package io.ashlar.controller.directory;
+
+import io.ashlar.control.v1.AddDiskRequest;
+import io.ashlar.control.v1.Disk;
+import io.ashlar.control.v1.DisksGrpc;
+import io.ashlar.control.v1.DrainDiskRequest;
+import io.ashlar.control.v1.ListDisksRequest;
+import io.ashlar.control.v1.RemoveDiskRequest;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.model.DiskClass;
+import io.ashlar.model.NodeId;
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.function.Function;
+
+/**
+ * Changes the disks of a node. An operation that times out continues there, and may be repeated.
+ */
+public record RemoteDisks(NodeChannels channels, NodeId node) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+  /** Returns the disk unchanged if it is in use already, so that a retry never erases it. */
+  public Disk add(AddDiskRequest request) {
+    return call(
+        stub ->
+            stub.list(ListDisksRequest.getDefaultInstance()).getDisksList().stream()
+                .filter(
+                    disk ->
+                        disk.getPath().equals(request.getPath())
+                            && disk.getState() == Disk.State.IN_USE)
+                .filter(
+                    disk ->
+                        request.getPool().isEmpty()
+                            || request.getPool().equals(DiskClass.orDefault(disk.getPool())))
+                .findFirst()
+                .orElseGet(() -> stub.add(request)));
+  }
+
+  public Disk drain(String id, boolean draining) {
+    return call(
+        stub ->
+            stub.drain(DrainDiskRequest.newBuilder().setDiskId(id).setCancel(!draining).build()));
+  }
+
+  public void remove(String id) {
+    var _ = call(stub -> stub.remove(RemoveDiskRequest.newBuilder().setDiskId(id).build()));
+  }
+
+  private <T> T call(Function<DisksGrpc.DisksBlockingStub, T> rpc) {
+    Channel channel =
+        channels
+            .to(node)
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        RefusedException.Kind.UNREACHABLE, "node %s is unreachable", node));
+    try {
+      return rpc.apply(DisksGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT));
+    } catch (StatusRuntimeException failed) {
+      throw AgentStatus.diskRefusal(node, failed);
+    }
+  }
+}

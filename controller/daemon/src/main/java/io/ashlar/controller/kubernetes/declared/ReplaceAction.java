@@ -1,0 +1,81 @@
+package io.ashlar.controller.kubernetes.declared;
+
+import io.ashlar.controller.cluster.request.Once;
+import io.ashlar.controller.kubernetes.declared.Receipt.Plan;
+import io.ashlar.controller.kubernetes.declared.Receipt.Progress;
+import io.ashlar.controller.protection.RestoreOverClaim;
+import io.ashlar.controller.protection.Restores;
+import io.ashlar.controller.service.Services;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.Replacement;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.status.operation.Operation;
+import io.ashlar.controller.volume.ClaimName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The record of the displaced volume tells whether it has begun. */
+record ReplaceAction(NamespaceData data, OperationSpec.Replace spec) implements Action {
+  @Override
+  public Plan plan() {
+    VolumeRecord displaced = data.services().replacements().volumeOf(claim());
+    if (Replacement.unfinished(displaced).isPresent()) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "another replacement of the claim is in progress: wait for it, or cancel it");
+    }
+    return new Plan(
+        List.of(displaced.id().value()),
+        spec.backup() == null ? data.trashed(spec.trashed()) : data.backup(spec.backup()).id(),
+        "",
+        lastMillis(displaced));
+  }
+
+  private ClaimName claim() {
+    return new ClaimName(data.namespace(), spec.claim());
+  }
+
+  private static long lastMillis(VolumeRecord volume) {
+    return volume.replacement().map(Replacement::requestedMillis).orElse(0L);
+  }
+
+  @Override
+  public Progress begin(Receipt receipt, Once once) {
+    Services services = data.services();
+    String source = receipt.plan().source();
+    return progressOf(
+        spec.backup() == null
+            ? services.trash().replace(source, Optional.of(claim().toString()), once)
+            : new RestoreOverClaim(
+                    new Restores(data.backups()),
+                    services.replacements(),
+                    services.records(),
+                    data.backups().environment())
+                .begin(data.backup(source), claim(), "", once),
+        receipt);
+  }
+
+  @Override
+  public Optional<Progress> observe(Receipt receipt) {
+    Optional<VolumeRecord> displaced = data.find(receipt.plan().volumes().getFirst());
+    if (displaced.isEmpty()) {
+      return Optional.of(Action.untraceable("replacement"));
+    }
+    return displaced
+        .filter(it -> lastMillis(it) != receipt.plan().lastMillis())
+        .map(it -> progressOf(it, receipt));
+  }
+
+  private Progress progressOf(VolumeRecord displaced, Receipt receipt) {
+    return Optional.of(displaced)
+        .filter(it -> lastMillis(it) == receipt.acceptedMillis())
+        .flatMap(it -> data.progressOf(it, Operation.Kind.REPLACE))
+        .orElseGet(() -> Action.untraceable("replacement"));
+  }
+
+  @Override
+  public Duration startWindow() {
+    return Duration.ofMinutes(10);
+  }
+}

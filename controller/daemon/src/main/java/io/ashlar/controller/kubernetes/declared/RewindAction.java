@@ -1,0 +1,82 @@
+package io.ashlar.controller.kubernetes.declared;
+
+import io.ashlar.controller.cluster.request.Once;
+import io.ashlar.controller.kubernetes.declared.Receipt.Plan;
+import io.ashlar.controller.kubernetes.declared.Receipt.Progress;
+import io.ashlar.controller.snapshot.TakenSnapshot;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.Rewind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.status.operation.Operation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The record of the first volume decides for the group, and so tells whether it has begun. */
+record RewindAction(NamespaceData data, OperationSpec.Rewind spec) implements Action {
+  @Override
+  public Plan plan() {
+    List<String> volumes = data.volumesOf(spec.claims(), spec.selector());
+    TakenSnapshot target =
+        data.services()
+            .rewinds()
+            .plan(volumes, NamespaceData.absolute(spec.to()))
+            .getFirst()
+            .target();
+    VolumeRecord first = data.services().records().require(volumes.getFirst()).value();
+    if (Rewind.unfinished(first).isPresent()) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "another rewind of the claim is in progress: wait for it, or cancel it");
+    }
+    return new Plan(volumes, target.id(), "", lastMillis(first));
+  }
+
+  private static long lastMillis(VolumeRecord volume) {
+    return volume.rewind().map(Rewind::requestedMillis).orElse(0L);
+  }
+
+  @Override
+  public Progress begin(Receipt receipt, Once once) {
+    Plan plan = receipt.plan();
+    VolumeRecord first =
+        data.services()
+            .rewinds()
+            .begin(
+                plan.volumes(), plan.source(), !Boolean.FALSE.equals(spec.safetySnapshot()), once);
+    return progressOf(first, receipt);
+  }
+
+  @Override
+  public Optional<Progress> observe(Receipt receipt) {
+    Optional<VolumeRecord> first = data.find(receipt.plan().volumes().getFirst());
+    if (first.isEmpty()) {
+      return Optional.of(Action.untraceable("rewind"));
+    }
+    return first
+        .filter(it -> lastMillis(it) != receipt.plan().lastMillis() && !lacksMembers(it, receipt))
+        .map(it -> progressOf(it, receipt));
+  }
+
+  /** Its request was interrupted; the next attempt joins it, and records the other volumes. */
+  private boolean lacksMembers(VolumeRecord first, Receipt receipt) {
+    return receipt.state() == Receipt.State.PENDING
+        && lastMillis(first) == receipt.acceptedMillis()
+        && first.rewind().orElseThrow().precedesRollback()
+        && Rewind.members(first, id -> data.find(id.value())).size()
+            < receipt.plan().volumes().size();
+  }
+
+  private Progress progressOf(VolumeRecord first, Receipt receipt) {
+    return Optional.of(first)
+        .filter(it -> lastMillis(it) == receipt.acceptedMillis())
+        .flatMap(it -> data.progressOf(it, Operation.Kind.REWIND))
+        .orElseGet(() -> Action.untraceable("rewind"));
+  }
+
+  /** The delay counts towards the ten minutes in which the pods must stop. */
+  @Override
+  public Duration startWindow() {
+    return Duration.ofMinutes(3);
+  }
+}

@@ -1,0 +1,2 @@
+/** Records and leader election in etcd. */
+package io.ashlar.controller.metadata.etcd;

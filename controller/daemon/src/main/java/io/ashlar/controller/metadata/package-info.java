@@ -1,0 +1,2 @@
+/** Unsupported types of the record caches. */
+package io.ashlar.controller.metadata;

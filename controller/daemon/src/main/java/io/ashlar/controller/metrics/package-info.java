@@ -1,0 +1,2 @@
+/** The metrics of the controller. */
+package io.ashlar.controller.metrics;

@@ -1,0 +1,2 @@
+/** Cordons, drains and deletes nodes. */
+package io.ashlar.controller.node;

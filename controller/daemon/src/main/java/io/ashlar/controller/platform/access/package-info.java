@@ -1,0 +1,2 @@
+/** Rights by namespace. */
+package io.ashlar.controller.platform.access;

@@ -1,0 +1,2 @@
+/** What the leader has decided about cordoned nodes. */
+package io.ashlar.controller.platform;

@@ -1,0 +1,285 @@
+package io.ashlar.controller.protection.restore;
+
+import com.google.common.collect.Sets;
+import io.ashlar.controller.cluster.Cluster;
+import io.ashlar.controller.cluster.history.Branch;
+import io.ashlar.controller.cluster.history.EmptyStarts;
+import io.ashlar.controller.cluster.history.Histories;
+import io.ashlar.controller.cluster.history.RestorePoint;
+import io.ashlar.controller.cluster.location.Locations;
+import io.ashlar.controller.cluster.request.Deadline;
+import io.ashlar.controller.metadata.Records.Versioned;
+import io.ashlar.controller.protection.repository.BackupRecords;
+import io.ashlar.controller.protection.repository.Targets;
+import io.ashlar.controller.protection.restore.NamespacePlan.Action;
+import io.ashlar.controller.protection.restore.NamespacePlan.Request;
+import io.ashlar.controller.protection.restore.NamespacePlan.Step;
+import io.ashlar.controller.state.BackupRecord;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.Restore;
+import io.ashlar.controller.state.RestoreChanges;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.volume.ClaimName;
+import io.ashlar.labels.ClaimMetadata;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses the data for all claims of a namespace, by the rules of restore-from. Changes no volume.
+ */
+public record NamespacePlanner(
+    Cluster cluster,
+    BackupRecords catalog,
+    Histories histories,
+    Targets targets,
+    ClaimRestores claimRestores,
+    Predicate<VolumeRecord> bound) {
+
+  public NamespacePlan plan(Request request, Deadline deadline) {
+    List<String> warnings = awaitListings(request, deadline);
+    String namespace = request.namespace();
+    // Of all namespaces, because a group is usable only if it is complete.
+    List<Versioned<BackupRecord>> stored =
+        catalog.backups.listFor("manifest", namespace).stream()
+            .filter(it -> request.target().isEmpty() || it.value().isIn(request.target()))
+            .map(it -> Locations.seenFrom(it, request.target()))
+            .toList();
+    List<BackupRecord> all = stored.stream().map(Versioned::value).toList();
+    Map<String, List<Versioned<BackupRecord>>> backups =
+        stored.stream().collect(Collectors.groupingBy(it -> Histories.claimOf(it.value())));
+    Map<String, List<VolumeRecord>> volumes =
+        cluster.volumes().listFor("spec", namespace).stream()
+            .map(Versioned::value)
+            .filter(it -> it.visible() || !request.backupsOnly())
+            .collect(Collectors.groupingBy(Histories::claimOf));
+    Set<String> restored = claimRestores.restoredBackups();
+    List<Step> steps = new ArrayList<>();
+    for (String claim : new TreeSet<>(Sets.union(backups.keySet(), volumes.keySet()))) {
+      if (claim.startsWith(namespace + "/")) {
+        ClaimChoice choice =
+            new ClaimChoice(
+                new ClaimName(namespace, claim.substring(namespace.length() + 1)),
+                histories.of(
+                    claim,
+                    volumes.getOrDefault(claim, List.of()),
+                    backups.getOrDefault(claim, List.of())),
+                all,
+                restored,
+                Set.of(request.target()),
+                false);
+        if (isSelected(choice, request)) {
+          steps.add(step(choice, request));
+          newerElsewhere(claim, request.target()).ifPresent(warnings::add);
+        }
+      }
+    }
+    if (steps.isEmpty()) {
+      throw new RefusedException(
+          Kind.NOT_FOUND,
+          "no selected claim of namespace '%s' has a backup or is in the trash: see 'ashlar backup"
+              + " list' and 'ashlar backup target list'",
+          namespace);
+    }
+    return new NamespacePlan(
+        steps.stream().map(it -> unlessRivalled(it, steps)).toList(), warnings);
+  }
+
+  private Optional<String> newerElsewhere(String claim, String target) {
+    return histories
+        .ofClaim(claim)
+        .newestBackup()
+        .filter(it -> !target.isEmpty() && !it.isIn(target))
+        .map(
+            it ->
+                "The newest backup of %s, %s, is in target '%s'"
+                    .formatted(claim, it.id(), it.target()));
+  }
+
+  /** Returns a warning for each target with unreadable backups. */
+  private List<String> awaitListings(Request request, Deadline deadline) {
+    List<String> warnings = new ArrayList<>();
+    List<String> names =
+        request.target().isEmpty()
+            ? catalog.targets.list().stream().map(Versioned::key).toList()
+            : List.of(request.target());
+    targets
+        .awaitListings(names, "namespace/" + request.namespace(), deadline)
+        .forEach(
+            (name, target) -> {
+              if (!target.available()) {
+                throw new RefusedException(
+                    Kind.WRONG_STATE,
+                    "backup target '%s' may hold the newest data, and is unavailable: %s. Repair"
+                        + " it, or name another target",
+                    name,
+                    target.message());
+              }
+              if (!target.message().isEmpty()) {
+                warnings.add(
+                    "Backup target '%s' has an unreadable backup, which may be of this namespace: %s"
+                        .formatted(name, target.message()));
+              }
+            });
+    return warnings;
+  }
+
+  /** A deleted claim of which only snapshots remain is not selected. */
+  private static boolean isSelected(ClaimChoice choice, Request request) {
+    List<Branch> heads = choice.history().heads();
+    Optional<ClaimMetadata> metadata =
+        heads.stream().flatMap(it -> metadataOf(it, it.points().getLast()).stream()).findFirst();
+    return !request.excluded().contains(choice.claim().name())
+        && choice.history().branches().stream()
+            .flatMap(it -> it.points().stream())
+            .anyMatch(it -> it.kind() != RestorePoint.Kind.SNAPSHOT)
+        && metadata.filter(ClaimMetadata::temporary).isEmpty()
+        && request.selector().matches(key -> metadata.map(it -> it.labels().get(key)));
+  }
+
+  private static Optional<ClaimMetadata> metadataOf(Branch branch, RestorePoint point) {
+    return point
+        .backup()
+        .map(it -> it.manifest().volume().claimMetadata())
+        .orElseGet(() -> branch.record().flatMap(it -> it.spec().claimMetadata()));
+  }
+
+  private Step step(ClaimChoice choice, Request request) {
+    try {
+      Optional<VolumeRecord> present =
+          choice.history().branches().reversed().stream()
+              .flatMap(it -> it.record().stream())
+              .filter(VolumeRecord::visible)
+              .findFirst();
+      return present.map(it -> existing(choice, it)).orElseGet(() -> missing(choice, request));
+    } catch (RefusedException refused) {
+      if (refused.kind() != Kind.WRONG_STATE) {
+        throw refused;
+      }
+      return Step.blocked(choice.claim().name(), refused.getMessage());
+    }
+  }
+
+  /** An unfinished restore is requested again, which resumes it. */
+  private Step existing(ClaimChoice choice, VolumeRecord volume) {
+    String name = choice.claim().name();
+    if (!bound.test(volume)) {
+      throw choice.undecided(
+          "its volume %s still exists, without the claim: wait for its deletion, or bind a claim to it"
+              .formatted(volume.id()));
+    }
+    Optional<Restore> unfinished = RestoreChanges.unfinished(volume);
+    if (unfinished.isPresent()) {
+      return unfinished
+          .filter(it -> it.phase() == Restore.Phase.RESTORING)
+          .flatMap(it -> catalog.byId(it.source().id()))
+          .map(
+              it ->
+                  new Step(
+                      name,
+                      Action.BACKUP,
+                      Optional.of(RestorePoint.of(it.value())),
+                      volume.spec().claimMetadata(),
+                      "its restore has begun"))
+          .orElseThrow(
+              () -> choice.undecided("its volume is not usable yet: see 'ashlar backup restores'"));
+    }
+    Branch present = choice.history().branch(volume.id().value()).orElseThrow();
+    List<Branch> passedOver = new EmptyStarts(choice.history()).passedOverBy(present);
+    if (passedOver.size() == 1) {
+      RestorePoint former = passedOver.getFirst().points().getLast();
+      if (former.kind() == RestorePoint.Kind.TRASH) {
+        return new Step(
+            name,
+            Action.REPLACE,
+            Optional.of(former),
+            metadataOf(passedOver.getFirst(), former),
+            "it was created again without its data");
+      }
+    }
+    choice.requireNothingPassedOver(present);
+    if (volume.spec().restore().isEmpty()
+        && choice.history().heads().stream()
+            .anyMatch(
+                it ->
+                    !it.volume().equals(volume.id().value())
+                        && it.lineage().forkedFrom().isEmpty())) {
+      throw choice.undecided("it exists, but began without the data of its backups");
+    }
+    boolean replacedAnother =
+        volume.spec().restore().isEmpty()
+            && volume.source().isEmpty()
+            && choice.history().branches().stream()
+                .anyMatch(it -> !it.volume().equals(volume.id().value()) && !it.points().isEmpty());
+    return new Step(
+        name,
+        Action.KEEP,
+        Optional.empty(),
+        volume.spec().claimMetadata(),
+        replacedAnother
+            ? "it exists, but another volume has other data of it: see 'ashlar volume history'"
+            : "it exists, and is not changed");
+  }
+
+  private Step missing(ClaimChoice choice, Request request) {
+    claimRestores.requireRecorded(choice);
+    RestorePoint point =
+        request.cluster().isEmpty()
+            ? choice.newest().orElseThrow()
+            : choice.chosen(request.cluster());
+    if (point.kind() == RestorePoint.Kind.SNAPSHOT) {
+      throw choice.undecided(point.describe() + " is newer than its backups");
+    }
+    if (point.backup().filter(it -> hasLeftItsNamespace(choice, it)).isPresent()) {
+      throw choice.undecided(
+          "later backups of its group lack it, so it was probably deleted on purpose");
+    }
+    Optional<ClaimMetadata> metadata =
+        metadataOf(choice.history().branch(point.volume()).orElseThrow(), point);
+    return new Step(
+        choice.claim().name(),
+        point.backup().isPresent() ? Action.BACKUP : Action.TRASH,
+        Optional.of(point),
+        metadata,
+        choice
+            .damagedAfter(point)
+            .map(it -> "the newer backup %s is damaged".formatted(it.id()))
+            .orElse(
+                metadata.isEmpty() && point.backup().isPresent()
+                    ? "the backup has no labels: add those that its operator needs"
+                    : ""));
+  }
+
+  /** A group that goes on only in other namespaces says nothing about this claim. */
+  private static boolean hasLeftItsNamespace(ClaimChoice choice, BackupRecord backup) {
+    return choice.hasLeftItsGroup(
+        backup, it -> it.manifest().volume().namespace().equals(choice.claim().namespace()));
+  }
+
+  private static Step unlessRivalled(Step step, List<Step> all) {
+    return all.stream()
+        .filter(
+            it ->
+                step.point().isPresent()
+                    && step.metadata().isPresent()
+                    && it.metadata().isPresent())
+        .filter(
+            it ->
+                OperatorClaims.areRivals(
+                    step.metadata().orElseThrow(), it.metadata().orElseThrow()))
+        .findFirst()
+        .map(
+            it ->
+                Step.blocked(
+                    step.claim(),
+                    "it and %s are both labelled as the primary: exclude the older instance"
+                        .formatted(it.claim())))
+        .orElse(step);
+  }
+}

@@ -1,0 +1,2 @@
+/** Schedules: their runs, hooks, retention and restore drills. */
+package io.ashlar.controller.protection.schedule;

@@ -1,0 +1,2 @@
+/** Standby volumes, and the switchover between a standby and its source. */
+package io.ashlar.controller.protection.standby;

@@ -1,0 +1,2 @@
+/** Creates, finds and deletes snapshots and group snapshots. */
+package io.ashlar.controller.snapshot;

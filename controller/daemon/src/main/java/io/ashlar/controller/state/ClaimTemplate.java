@@ -1,0 +1,94 @@
+package io.ashlar.controller.state;
+
+import io.ashlar.labels.ClaimMetadata;
+import io.ashlar.model.StoredAs;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What is needed to bind a new claim to a volume as its last claim was bound.
+ *
+ * @param persistentVolume the PersistentVolume as JSON, without status and binding
+ * @param labels of the claim; as last seen or recorded
+ * @param annotations likewise
+ * @param keySecret NAMESPACE/NAME of the Secret that staging needs, or empty
+ * @param original the claim as its manifest had it, if that was recorded
+ */
+public record ClaimTemplate(
+    @StoredAs("namespace") String namespace,
+    @StoredAs("name") String name,
+    @StoredAs("persistentVolume") String persistentVolume,
+    @StoredAs("labels") Map<String, String> labels,
+    @StoredAs("annotations") Map<String, String> annotations,
+    @StoredAs("keySecret") String keySecret,
+    @StoredAs(value = "original", omitEmpty = true) Optional<ClaimMetadata> original) {
+  public ClaimTemplate {
+    labels = new TreeMap<>(labels);
+    annotations = new TreeMap<>(annotations);
+    original = Objects.requireNonNullElse(original, Optional.empty());
+  }
+
+  public ClaimTemplate(
+      String namespace,
+      String name,
+      String persistentVolume,
+      Map<String, String> labels,
+      Map<String, String> annotations,
+      String keySecret) {
+    this(namespace, name, persistentVolume, labels, annotations, keySecret, Optional.empty());
+  }
+
+  /**
+   * For a claim that takes the place of a recorded one, so that its operator or deployment tool
+   * adopts it.
+   */
+  public ClaimTemplate replacing(Optional<ClaimMetadata> former) {
+    return former
+        .map(
+            it ->
+                new ClaimTemplate(
+                    namespace,
+                    name,
+                    persistentVolume,
+                    it.labels(),
+                    it.annotations(),
+                    keySecret,
+                    former))
+        .orElse(this);
+  }
+
+  public ClaimTemplate named(String nextNamespace, String nextName) {
+    boolean sameName = name.equals(nextName);
+    boolean sameNamespace = namespace.equals(nextNamespace);
+    ClaimTemplate next =
+        new ClaimTemplate(
+            nextNamespace,
+            nextName,
+            persistentVolume,
+            labels,
+            annotations,
+            keySecret,
+            original.filter(_ -> sameNamespace && sameName));
+    return sameName && !sameNamespace ? HelmOwnership.moved(next, annotations) : next;
+  }
+
+  public ClaimTemplate withOriginal(Optional<ClaimMetadata> next) {
+    return new ClaimTemplate(
+        namespace, name, persistentVolume, labels, annotations, keySecret, next);
+  }
+
+  /** For a copy, which schedules and deployment tools must not take for the original. */
+  public ClaimTemplate withoutMetadata() {
+    return new ClaimTemplate(namespace, name, persistentVolume, Map.of(), Map.of(), keySecret);
+  }
+
+  public String qualifiedName() {
+    return namespace + "/" + name;
+  }
+
+  public ClaimTemplate withPersistentVolume(String next) {
+    return new ClaimTemplate(namespace, name, next, labels, annotations, keySecret, original);
+  }
+}

@@ -1,0 +1,87 @@
+package io.ashlar.controller.state;
+
+import io.ashlar.model.StoredAs;
+import io.ashlar.model.VolumeId;
+import java.util.Optional;
+
+/**
+ * Puts another volume under an existing claim. The displaced volume's record decides every step.
+ * The incoming one has a copy, which only reserves it.
+ *
+ * @param sinceMillis when the phase began
+ * @param before the claim's binding, which the trash keeps with the displaced volume
+ * @param after has the CSI source of the incoming volume
+ * @param failure why the claim keeps its volume, or empty
+ */
+public record Replacement(
+    @StoredAs("phase") Phase phase,
+    @StoredAs("requestedMillis") long requestedMillis,
+    @StoredAs("sinceMillis") long sinceMillis,
+    @StoredAs("displaced") VolumeId displaced,
+    @StoredAs("incoming") VolumeId incoming,
+    @StoredAs("before") Binding before,
+    @StoredAs("after") ClaimTemplate after,
+    @StoredAs("failure") String failure) {
+
+  public static final String STORE_RESTORED = "the metadata store was restored";
+
+  /** In this order. A failure skips to RELEASING; one in SWITCHING first reverses the switch. */
+  public enum Phase {
+    WAITING,
+    STOPPING,
+    SWITCHING,
+    RELEASING,
+    ENDED
+  }
+
+  /** A claim and the name of its PersistentVolume. */
+  public record Binding(
+      @StoredAs("claim") ClaimTemplate claim,
+      @StoredAs("claimUid") String claimUid,
+      @StoredAs("volumeName") String volumeName) {}
+
+  public static Optional<Replacement> unfinished(VolumeRecord volume) {
+    return volume.replacement().filter(it -> it.phase != Phase.ENDED);
+  }
+
+  /** After a metadata recovery: the user may have cancelled it since. */
+  public static VolumeRecord recovered(VolumeRecord volume) {
+    return volume.withReplacement(
+        volume.replacement().map(it -> it.precedesSwitch() ? it.failed(STORE_RESTORED) : it));
+  }
+
+  public boolean displaces(VolumeRecord volume) {
+    return displaced.equals(volume.id());
+  }
+
+  boolean holds(VolumeRecord volume) {
+    return displaces(volume) ? phase != Phase.WAITING : phase == Phase.SWITCHING;
+  }
+
+  public boolean precedesSwitch() {
+    return phase == Phase.WAITING || phase == Phase.STOPPING;
+  }
+
+  public Replacement in(Phase next, long nowMillis) {
+    return new Replacement(
+        next, requestedMillis, nowMillis, displaced, incoming, before, after, failure);
+  }
+
+  public Replacement failed(String reason) {
+    return new Replacement(
+        phase == Phase.SWITCHING ? phase : Phase.RELEASING,
+        requestedMillis,
+        sinceMillis,
+        displaced,
+        incoming,
+        before,
+        after,
+        reason);
+  }
+
+  /** The switch that gives the claim its former volume back. */
+  public Replacement reversed() {
+    return new Replacement(
+        phase, requestedMillis, sinceMillis, incoming, displaced, before, before.claim(), failure);
+  }
+}

@@ -1,0 +1,103 @@
+package io.ashlar.controller.metadata.kubernetes;
+
+import io.ashlar.controller.ControllerMain;
+import io.ashlar.csi.v1.ControllerGrpc;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** A controller in a JVM of its own with the launcher's flags, so that its cost can be measured. */
+final class ControllerProcess implements AutoCloseable {
+  private static final Path JAVA_BIN = Path.of(System.getProperty("java.home"), "bin");
+
+  private final Process process;
+  private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final ManagedChannel channel;
+
+  ControllerProcess(Path folder, Path kubeconfig, int controlPort, String heap) throws Exception {
+    Path socket = folder.resolve("csi.sock");
+    Files.deleteIfExists(socket);
+    List<String> command = new ArrayList<>(List.of(JAVA_BIN.resolve("java").toString()));
+    command.addAll(
+        List.of(output("../../deploy/launch", "flags", "controller").strip().split(" ")));
+    command.addAll(
+        List.of(
+            "-Xmx" + heap,
+            "-cp",
+            System.getProperty("java.class.path"),
+            ControllerMain.class.getName(),
+            "--store=kubernetes",
+            "--namespace=default",
+            "--name=scale",
+            "--csi-endpoint=unix://" + socket,
+            "--control-listen=127.0.0.1:" + controlPort,
+            "--http-listen=127.0.0.1:0",
+            "--state-dir=" + folder));
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(
+                ProcessBuilder.Redirect.appendTo(folder.resolve("controller.log").toFile()));
+    builder.environment().put("KUBECONFIG", kubeconfig.toString());
+    process = builder.start();
+    while (!Files.exists(socket)) {
+      if (process.waitFor(100, TimeUnit.MILLISECONDS)) {
+        throw new IOException(
+            "the controller exited: " + Files.readString(folder.resolve("controller.log")));
+      }
+    }
+    channel =
+        NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(socket))
+            .channelType(NioDomainSocketChannel.class)
+            .eventLoopGroup(loop)
+            .overrideAuthority("localhost")
+            .usePlaintext()
+            .build();
+  }
+
+  ControllerGrpc.ControllerBlockingStub csi() {
+    return ControllerGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
+  }
+
+  Duration cpu() {
+    return process.info().totalCpuDuration().orElseThrow();
+  }
+
+  /** After a full collection: the histogram ends with the total. */
+  long liveHeapBytes() throws IOException {
+    String[] words =
+        output(
+                JAVA_BIN.resolve("jcmd").toString(),
+                Long.toString(process.pid()),
+                "GC.class_histogram")
+            .strip()
+            .split("\\s+");
+    return Long.parseLong(words[words.length - 1]);
+  }
+
+  private static String output(String... command) throws IOException {
+    return new String(
+        new ProcessBuilder(command).start().getInputStream().readAllBytes(),
+        StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public void close() {
+    channel.shutdownNow();
+    var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    process.destroy();
+    process.onExit().join();
+  }
+}

@@ -1,2 +1,0 @@
-/** Rights by namespace. */
-package io.ashlar.controller.access.internal;

@@ -1,2 +1,0 @@
-/** Authentication and roles for the JSON API. */
-package io.ashlar.controller.access;

@@ -1,2 +1,0 @@
-/** Backups, targets, schedules, restores and images. */
-package io.ashlar.controller.api.internal.backup;

@@ -1,2 +1,0 @@
-/** The cluster as a whole: status, events, forecasts and metadata recovery. */
-package io.ashlar.controller.api.internal.cluster;

@@ -1,2 +1,0 @@
-/** Routing, authentication, auditing, JSON and errors, which all resources share. */
-package io.ashlar.controller.api.internal.http;

@@ -1,2 +1,0 @@
-/** Nodes and their disks. */
-package io.ashlar.controller.api.internal.node;

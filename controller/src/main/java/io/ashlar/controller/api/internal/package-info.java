@@ -1,2 +1,0 @@
-/** The resources of the JSON API, in one package for each kind. */
-package io.ashlar.controller.api.internal;

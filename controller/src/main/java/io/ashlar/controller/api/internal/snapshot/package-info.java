@@ -1,2 +1,0 @@
-/** Snapshots and group snapshots. */
-package io.ashlar.controller.api.internal.snapshot;

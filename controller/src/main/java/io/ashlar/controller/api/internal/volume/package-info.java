@@ -1,2 +1,0 @@
-/** Volumes, their attachments and their I/O. */
-package io.ashlar.controller.api.internal.volume;

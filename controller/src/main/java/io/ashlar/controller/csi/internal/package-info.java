@@ -1,2 +1,0 @@
-/** Translates CSI requests for the services. */
-package io.ashlar.controller.csi.internal;

@@ -1,2 +1,0 @@
-/** Reports volume health, and holds rollouts back while replicas resync. */
-package io.ashlar.controller.health;

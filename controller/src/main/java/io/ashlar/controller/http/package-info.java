@@ -1,2 +1,0 @@
-/** The metrics of the controller. */
-package io.ashlar.controller.http;

@@ -1,2 +1,0 @@
-/** Attaches volumes to nodes, and detaches them. */
-package io.ashlar.controller.internal.attachment;

@@ -1,2 +1,0 @@
-/** Branches: copies of the claims of a namespace, which expire. */
-package io.ashlar.controller.internal.branch;

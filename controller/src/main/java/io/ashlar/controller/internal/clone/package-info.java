@@ -1,2 +1,0 @@
-/** Decisions about a source and its linked clones together. */
-package io.ashlar.controller.internal.clone;

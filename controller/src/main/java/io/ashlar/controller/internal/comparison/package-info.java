@@ -1,2 +1,0 @@
-/** Compares the in-sync replicas of volumes, and repairs those that differ. */
-package io.ashlar.controller.internal.comparison;

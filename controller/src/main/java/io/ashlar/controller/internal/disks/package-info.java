@@ -1,2 +1,0 @@
-/** Which node has which disks, and which other nodes could adopt them. */
-package io.ashlar.controller.internal.disks;

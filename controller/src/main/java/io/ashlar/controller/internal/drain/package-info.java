@@ -1,2 +1,0 @@
-/** What the leader has decided about cordoned nodes. */
-package io.ashlar.controller.internal.drain;

@@ -1,2 +1,0 @@
-/** Grows claims by rule, before their file systems fill. */
-package io.ashlar.controller.internal.expand;

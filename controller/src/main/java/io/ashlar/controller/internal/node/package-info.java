@@ -1,2 +1,0 @@
-/** Cordons, drains and deletes nodes. */
-package io.ashlar.controller.internal.node;

@@ -1,2 +1,0 @@
-/** One view of all long-running work, derived from the records of volumes and backups. */
-package io.ashlar.controller.internal.operation;

@@ -1,2 +1,0 @@
-/** Parses the parameters of storage classes and labels, and enforces their locks. */
-package io.ashlar.controller.internal.parameter;

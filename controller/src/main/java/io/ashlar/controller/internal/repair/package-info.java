@@ -1,2 +1,0 @@
-/** Repairs the file system of a volume with its own tool, after a snapshot. */
-package io.ashlar.controller.internal.repair;

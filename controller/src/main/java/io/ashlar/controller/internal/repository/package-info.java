@@ -1,2 +1,0 @@
-/** Backup targets: their credentials and keys, and the jobs that list, check and browse them. */
-package io.ashlar.controller.internal.repository;

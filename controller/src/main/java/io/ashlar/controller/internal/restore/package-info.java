@@ -1,4 +1,0 @@
-/**
- * Brings data back from a backup or the trash: into a new volume, a new claim or a claim in use.
- */
-package io.ashlar.controller.internal.restore;

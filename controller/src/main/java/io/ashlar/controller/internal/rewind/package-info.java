@@ -1,2 +1,0 @@
-/** Returns volumes to a snapshot: the rollback of a detached volume, and the rewind around it. */
-package io.ashlar.controller.internal.rewind;

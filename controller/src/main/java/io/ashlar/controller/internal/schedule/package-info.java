@@ -1,2 +1,0 @@
-/** Schedules: their runs, hooks, retention and restore drills. */
-package io.ashlar.controller.internal.schedule;

@@ -1,2 +1,0 @@
-/** Creates, finds and deletes snapshots and group snapshots. */
-package io.ashlar.controller.internal.snapshot;

@@ -1,2 +1,0 @@
-/** Standby volumes, and the switchover between a standby and its source. */
-package io.ashlar.controller.internal.standby;

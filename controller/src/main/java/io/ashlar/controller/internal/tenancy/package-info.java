@@ -1,2 +1,0 @@
-/** Decides whether data may reach a claim or a user. */
-package io.ashlar.controller.internal.tenancy;

@@ -1,2 +1,0 @@
-/** The certificate authority's rotation, revocations, join tokens and certificate expiry. */
-package io.ashlar.controller.internal.trust;

@@ -1,2 +1,0 @@
-/** Key handling that other packages of the controller share. Unsupported API. */
-package io.ashlar.controller.keys.internal;

@@ -1,2 +1,0 @@
-/** Ports to the container orchestrator. {@code controller.kubernetes} implements them. */
-package io.ashlar.controller.orchestrator;

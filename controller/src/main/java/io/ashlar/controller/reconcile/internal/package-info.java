@@ -1,2 +1,0 @@
-/** Reconcilers that are not part of the released Java API. */
-package io.ashlar.controller.reconcile.internal;

@@ -1,2 +1,0 @@
-/** Work across a node's volumes: drain protection and rebalancing. */
-package io.ashlar.controller.reconcile.node;

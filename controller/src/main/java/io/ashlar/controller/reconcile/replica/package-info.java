@@ -1,2 +1,0 @@
-/** A volume's replica set: addition, replacement, eviction and resync triggers. */
-package io.ashlar.controller.reconcile.replica;

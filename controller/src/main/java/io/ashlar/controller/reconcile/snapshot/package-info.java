@@ -1,2 +1,0 @@
-/** Snapshot creation, deletion and expiry. */
-package io.ashlar.controller.reconcile.snapshot;

@@ -1,2 +1,0 @@
-/** A volume's lifecycle: creation, cloning, expansion and deletion. */
-package io.ashlar.controller.reconcile.volume;

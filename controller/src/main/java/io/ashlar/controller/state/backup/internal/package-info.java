@@ -1,2 +1,0 @@
-/** Unsupported parts of the backup records. */
-package io.ashlar.controller.state.backup.internal;

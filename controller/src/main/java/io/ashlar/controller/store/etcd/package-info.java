@@ -1,2 +1,0 @@
-/** Records and leader election in etcd. */
-package io.ashlar.controller.store.etcd;

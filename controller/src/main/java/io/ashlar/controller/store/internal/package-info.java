@@ -1,2 +1,0 @@
-/** Unsupported types of the record caches. */
-package io.ashlar.controller.store.internal;

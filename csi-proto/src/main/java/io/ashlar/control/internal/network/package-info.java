@@ -1,2 +1,0 @@
-/** The messages about links between nodes, as values. */
-package io.ashlar.control.internal.network;

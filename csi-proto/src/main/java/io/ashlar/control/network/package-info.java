@@ -1,0 +1,2 @@
+/** The messages about links between nodes, as values. */
+package io.ashlar.control.network;

@@ -1,2 +1,0 @@
-/** Unsupported parts of the data mover. */
-package io.ashlar.node.backup.internal;

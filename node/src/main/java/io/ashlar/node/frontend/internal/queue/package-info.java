@@ -1,2 +1,0 @@
-/** The memory for the requests of devices, and the kernel's count of them. */
-package io.ashlar.node.frontend.internal.queue;

@@ -1,2 +1,0 @@
-/** The metrics of the node daemon. */
-package io.ashlar.node.http;

@@ -1,2 +1,0 @@
-/** Takes over the disks of a node that is down, and reports what that needs. */
-package io.ashlar.node.internal.adoption;

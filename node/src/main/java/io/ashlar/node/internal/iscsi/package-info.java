@@ -1,2 +1,0 @@
-/** Runs tgt on one block device, as {@code ashlar iscsi-target}. */
-package io.ashlar.node.internal.iscsi;

@@ -1,2 +1,0 @@
-/** The node's replication address, and whether it can reach those of its peers. */
-package io.ashlar.node.internal.network;

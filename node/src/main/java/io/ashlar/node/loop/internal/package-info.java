@@ -1,2 +1,0 @@
-/** Finds the store loop that has a replica. */
-package io.ashlar.node.loop.internal;

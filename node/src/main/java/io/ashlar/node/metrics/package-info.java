@@ -1,0 +1,2 @@
+/** The metrics of the node daemon. */
+package io.ashlar.node.metrics;

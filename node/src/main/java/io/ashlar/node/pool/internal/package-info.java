@@ -1,2 +1,0 @@
-/** What spans the pools of a node's disk classes. */
-package io.ashlar.node.pool.internal;

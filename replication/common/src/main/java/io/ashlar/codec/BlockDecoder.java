@@ -1,0 +1,160 @@
+package io.ashlar.codec;
+
+import static io.ashlar.model.Blocks.BLOCK_BYTES;
+
+import io.ashlar.block.BlockKind;
+import io.ashlar.block.BlockRun;
+import io.ashlar.block.BlockSeal;
+import io.ashlar.block.Codec;
+import io.ashlar.block.Payload;
+import io.ashlar.block.PayloadPool;
+import io.ashlar.model.Address;
+import java.nio.ByteBuffer;
+
+/**
+ * The block decoder: authenticates, decrypts and decompresses blocks of any codec. Loop thread
+ * only.
+ */
+public final class BlockDecoder {
+  private static final byte[] ZEROS = new byte[BLOCK_BYTES];
+
+  private final PayloadPool pool;
+  private final BlockCipher cipher;
+  private final boolean asStored;
+
+  /** Loaded when the first block asks for it: most nodes never see both. */
+  private Compressor lz4;
+
+  private Compressor zstandard;
+
+  /**
+   * @param cipherOrNull of the volume, if it is encrypted. Then all of its blocks are: one that is
+   *     not was put there by somebody else, and is as corrupt as one that fails its tag.
+   */
+  public BlockDecoder(PayloadPool pool, BlockCipher cipherOrNull) {
+    this(pool, cipherOrNull, false);
+  }
+
+  private BlockDecoder(PayloadPool pool, BlockCipher cipherOrNull, boolean asStored) {
+    this.pool = pool;
+    this.cipher = cipherOrNull;
+    this.asStored = asStored;
+  }
+
+  /**
+   * For whoever has no key and serves nobody, but looks at copies or repairs them: an encrypted
+   * block is shown as it is stored, with zeros behind it.
+   */
+  public static BlockDecoder ofCopies(PayloadPool pool) {
+    return new BlockDecoder(pool, null, true);
+  }
+
+  /**
+   * Takes the run over. One of a plain volume without seals is returned as it is, at no cost.
+   * Otherwise the result, the caller's to release, has the same blocks and versions and no seals,
+   * and its payload has 4096 bytes for each DATA block.
+   *
+   * <p>A block that cannot be decrypted or restored becomes CORRUPT, with checksum 0 and no bytes.
+   * The checksums of all others stay those of the stored bytes, which the payload no longer has:
+   * they are to be checked before this.
+   *
+   * @throws IllegalStateException if there are blocks of ZSTD and its native code cannot be loaded.
+   *     That is not damage: copies that are fine must not be repaired for it.
+   */
+  public BlockRun open(BlockRun run) {
+    if (run.seals() == null && (cipher == null || run.payload() == null)) {
+      return run;
+    }
+    if (run.payload() == null) {
+      return new BlockRun(run.firstBlock(), run.kinds(), run.versions(), run.crcs(), null);
+    }
+    try {
+      return restored(run);
+    } finally {
+      run.release();
+    }
+  }
+
+  private BlockRun restored(BlockRun run) {
+    BlockKind[] kinds = run.kinds().clone();
+    int[] crcs = run.crcs().clone();
+    Payload room = pool.lease(dataBlocks(kinds) * BLOCK_BYTES);
+    try {
+      ByteBuffer stored = run.payload().view();
+      ByteBuffer out = room.view();
+      int from = 0;
+      int to = 0;
+      for (int i = 0; i < kinds.length; i++) {
+        if (kinds[i] == BlockKind.DATA) {
+          int length = run.storedBytes(i);
+          if (open(run, i, stored, from, out, to)) {
+            to += BLOCK_BYTES;
+          } else {
+            kinds[i] = BlockKind.CORRUPT;
+            crcs[i] = 0;
+          }
+          from += length;
+        }
+      }
+      Payload plain = to == 0 ? null : room.slice(0, to);
+      return new BlockRun(run.firstBlock(), kinds, run.versions(), crcs, plain);
+    } finally {
+      room.release();
+    }
+  }
+
+  private boolean open(
+      BlockRun run, int index, ByteBuffer stored, int from, ByteBuffer out, int to) {
+    BlockSeal seal = run.seal(index);
+    boolean encrypted = seal != null && seal.keyId() != 0;
+    if (encrypted && asStored) {
+      out.put(to, stored, from, seal.storedBytes());
+      out.put(to + seal.storedBytes(), ZEROS, 0, BLOCK_BYTES - seal.storedBytes());
+      return true;
+    }
+    if (encrypted != (cipher != null)) {
+      return false;
+    }
+    if (!encrypted) {
+      return decompress(seal, stored, from, out, to);
+    }
+    long block = Address.block(run.firstBlock() + index); // of a snapshot: as the volume had it
+    ByteBuffer decrypted = cipher.decrypt(block, run.versions()[index], seal, stored, from);
+    return decrypted != null && decompress(seal, decrypted, 0, out, to);
+  }
+
+  private boolean decompress(
+      BlockSeal sealOrNull, ByteBuffer stored, int from, ByteBuffer out, int to) {
+    if (sealOrNull == null || sealOrNull.codec() == Codec.RAW) {
+      out.put(to, stored, from, BLOCK_BYTES);
+      return true;
+    }
+    int length = sealOrNull.storedBytes();
+    Compressor algorithm = sealOrNull.codec() == Codec.LZ4 ? lz4() : zstandard();
+    return algorithm.decompress(stored, from, length, out, to);
+  }
+
+  private Compressor lz4() {
+    if (lz4 == null) {
+      lz4 = Lz4.fastest();
+    }
+    return lz4;
+  }
+
+  private Compressor zstandard() {
+    if (zstandard == null) {
+      zstandard = new Zstandard();
+    }
+    return zstandard;
+  }
+
+  private static int dataBlocks(BlockKind[] kinds) {
+    int count = 0;
+    for (BlockKind kind : kinds) {
+      if (kind == BlockKind.DATA) {
+        count++;
+      }
+    }
+    return count;
+  }
+}

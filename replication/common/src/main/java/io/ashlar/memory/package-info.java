@@ -1,0 +1,2 @@
+/** The memory figures that the daemon, the controller and the preflight check share. */
+package io.ashlar.memory;

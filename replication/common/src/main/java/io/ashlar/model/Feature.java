@@ -1,0 +1,28 @@
+package io.ashlar.model;
+
+/** What each cluster feature level above {@link io.ashlar.model.FeatureLevel#MINIMUM} enables. */
+public enum Feature {
+  /** A whole disk is formatted with a GPT, and the store lies in its partition. */
+  PARTITIONED_DISKS(9),
+
+  /** Volumes and backups record the UID of their namespace, and the cluster its hand-overs. */
+  NAMESPACE_OWNERS(9),
+
+  /** The cluster keeps the keys of its repositories apart from the targets. */
+  REPOSITORY_KEY_COPIES(9);
+
+  private final int level;
+
+  Feature(int level) {
+    this.level = level;
+  }
+
+  /** The level that introduced the feature. */
+  public int level() {
+    return level;
+  }
+
+  public boolean enabledAt(int clusterLevel) {
+    return clusterLevel >= level;
+  }
+}

@@ -1,0 +1,636 @@
+package io.ashlar.disk;
+
+import static io.ashlar.model.Invariants.check;
+import static io.ashlar.sys.FileDescriptorIo.O_CLOEXEC;
+import static io.ashlar.sys.FileDescriptorIo.O_CREAT;
+import static io.ashlar.sys.FileDescriptorIo.O_DIRECT;
+import static io.ashlar.sys.FileDescriptorIo.O_EXCL;
+import static io.ashlar.sys.FileDescriptorIo.O_RDONLY;
+import static io.ashlar.sys.FileDescriptorIo.O_RDWR;
+
+import io.ashlar.env.Disk;
+import io.ashlar.env.Offload;
+import io.ashlar.env.Readiness;
+import io.ashlar.partition.PoolPartition;
+import io.ashlar.store.ReplicaStore.Callback;
+import io.ashlar.sys.AsyncIo.Operation;
+import io.ashlar.sys.Errno;
+import io.ashlar.sys.FileDescriptorIo;
+import io.ashlar.sys.SyscallException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A raw device or a preallocated file, opened with O_DIRECT and locked. Reads and writes go to the
+ * kernel's queue ({@link AsyncTransfers}) where there is one; what has to wait, and syncs, are done
+ * by a few platform threads; completions are run by the loop's executor. Where the file system
+ * knows no O_DIRECT (tmpfs) it does without, and says so.
+ *
+ * <p>The lock is flock(2) on a file and O_EXCL on a device, where flock belongs to udev. Either
+ * ends with the process, when its last write is over: the next owner sees no other writer.
+ */
+public final class FileDisk implements Disk {
+  /** Enough for a queue of small requests; more only adds switches. */
+  public static final int THREADS_DEFAULT = 4;
+
+  /** The queue depth of {@link #beginNow}, on which the duration of a log replay depends. */
+  public static final int REPLAY_THREADS = 16;
+
+  private static final Logger LOG = LoggerFactory.getLogger(FileDisk.class);
+
+  /** Without the kernel's queue, the threads are the device's queue depth. */
+  private static final int THREADS_MAX = 32;
+
+  /** A read that takes longer waits for the device, so another thread gains more than it costs. */
+  private static final long SLOW_READ_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
+
+  private static final int ALIGNMENT_BYTES = 4096;
+
+  /** Smaller payloads are copied together, which gives the device fewer segments. */
+  private static final int IN_PLACE_BYTES_MIN = 64 << 10;
+
+  private static final int S_IFMT = 0170000;
+  private static final int S_IFBLK = 0060000;
+  private static final Runnable END = () -> {};
+
+  /** Partition scans and the helpers of udev open a device exclusively for a moment. */
+  private static final int BUSY_ATTEMPTS = 30;
+
+  private static final long BUSY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private record Opened(int fd, boolean direct) {}
+
+  private final Path path;
+  private final int fd;
+  private final boolean device;
+  private final RawDevice raw;
+
+  /** Added to every offset: what lies before the store's partition, if it has one. */
+  private volatile int marginBytes;
+
+  private volatile long sizeBytes;
+  private final Executor loop;
+  private final Readiness readiness;
+  private final boolean direct;
+  private final LinkedBlockingQueue<Runnable> calls = new LinkedBlockingQueue<>();
+  private final List<Thread> threads = new ArrayList<>();
+  private final ThreadPoolExecutor replayThreads =
+      new ThreadPoolExecutor(
+          REPLAY_THREADS,
+          REPLAY_THREADS,
+          1,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().name("disk-replay").daemon().factory());
+  private final AsyncTransfers.Fallback waiting = new Waiting();
+  private Optional<AsyncTransfers> transfers = Optional.empty();
+  private boolean transfersTried;
+  private final AtomicLong threadTransfers = new AtomicLong();
+  private Optional<OffloadedTransfers> offloaded = Optional.empty();
+  private Optional<Offload> offload = Optional.empty();
+  private DiscardMode discardMode = DiscardMode.DEVICES;
+  private volatile boolean closed;
+
+  private FileDisk(
+      Path path,
+      Opened opened,
+      boolean device,
+      long sizeBytes,
+      int threads,
+      Executor loop,
+      Readiness readiness)
+      throws IOException {
+    this.raw = new RawDevice(opened.fd, path);
+    this.marginBytes = PoolPartition.marginOf(raw, sizeBytes);
+    this.path = path;
+    this.fd = opened.fd;
+    this.direct = opened.direct;
+    this.device = device;
+    this.sizeBytes = sizeBytes - 2L * marginBytes;
+    this.loop = loop;
+    this.readiness = readiness;
+    replayThreads.allowCoreThreadTimeOut(true);
+    for (int i = 0; i < threads; i++) {
+      addThread();
+    }
+  }
+
+  private synchronized void addThread() {
+    if (!closed) {
+      threads.add(
+          Thread.ofPlatform()
+              .name("disk-" + path.getFileName() + "-" + threads.size())
+              .daemon()
+              .start(this::work));
+    }
+  }
+
+  private synchronized void addThreadForBacklog() {
+    if (threads.size() < THREADS_MAX && calls.size() > threads.size() / 2) {
+      addThread();
+    }
+  }
+
+  /**
+   * Makes a file of this size, all of it allocated, unless there is one already. Blocking.
+   *
+   * @throws IOException if there is no room, or the file system cannot allocate ahead
+   */
+  public static void createFile(Path path, long sizeBytes) throws IOException {
+    if (Files.exists(path)) {
+      return;
+    }
+    Path partial = path.resolveSibling(path.getFileName() + ".partial");
+    Files.deleteIfExists(partial);
+    int fd = FileDescriptorIo.open(partial.toString(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    try {
+      FileDescriptorIo.disableCopyOnWrite(fd); // or only the first write would use the allocation
+      FileDescriptorIo.allocate(fd, sizeBytes, partial.toString());
+      FileDescriptorIo.fsync(fd, partial.toString());
+    } catch (SyscallException e) {
+      Files.deleteIfExists(partial);
+      throw e;
+    } finally {
+      FileDescriptorIo.close(fd);
+    }
+    Files.move(partial, path);
+    syncFolder(path);
+  }
+
+  private static void syncFolder(Path path) throws SyscallException {
+    String folder = path.toAbsolutePath().getParent().toString();
+    int fd = FileDescriptorIo.open(folder, O_RDONLY | O_CLOEXEC, 0);
+    try {
+      FileDescriptorIo.fsync(fd, folder);
+    } finally {
+      FileDescriptorIo.close(fd);
+    }
+  }
+
+  /**
+   * Opens and locks a file or device. Blocking.
+   *
+   * @param loop runs the completions, one after the other
+   * @param readiness the same loop
+   * @throws DiskInUseException if somebody else holds it
+   * @throws DiskRefusedException if it is something else, which is not opened: that may do
+   *     something
+   * @throws IOException if it cannot be opened
+   */
+  public static FileDisk open(Path path, int threads, Executor loop, Readiness readiness)
+      throws IOException {
+    return openLocked(path, O_RDWR, BUSY_ATTEMPTS, threads, loop, readiness);
+  }
+
+  /**
+   * As {@link #open}, for blocking reads only. Closing a writable descriptor would make udev probe
+   * the device again.
+   *
+   * @param patient whether to wait for a device that is busy
+   */
+  static FileDisk openReadOnly(Path path, boolean patient, Executor loop, Readiness readiness)
+      throws IOException {
+    return openLocked(path, O_RDONLY, patient ? BUSY_ATTEMPTS : 1, 1, loop, readiness);
+  }
+
+  private static FileDisk openLocked(
+      Path path, int access, int attempts, int threads, Executor loop, Readiness readiness)
+      throws IOException {
+    boolean device = isDevice(path);
+    Opened opened = device ? openDevice(path, access, attempts) : openDirect(path, access);
+    int fd = opened.fd;
+    try {
+      if (!device && !FileDescriptorIo.tryLock(fd, path.toString())) {
+        throw new DiskInUseException(path + " is in use by another process");
+      }
+      long sizeBytes = size(fd, path, device);
+      return new FileDisk(path, opened, device, sizeBytes, threads, loop, readiness);
+    } catch (IOException e) {
+      FileDescriptorIo.close(fd);
+      throw e;
+    }
+  }
+
+  /**
+   * A second descriptor of a disk that this process holds, for the blocking calls only. Its sync
+   * errors are reported independently of the store's.
+   */
+  public static FileDisk openUnlocked(Path path, Executor loop, Readiness readiness)
+      throws IOException {
+    boolean device = isDevice(path);
+    Opened opened = openDirect(path, O_RDWR);
+    try {
+      return new FileDisk(path, opened, device, size(opened.fd, path, device), 1, loop, readiness);
+    } catch (IOException e) {
+      FileDescriptorIo.close(opened.fd);
+      throw e;
+    }
+  }
+
+  private static long size(int fd, Path path, boolean device) throws IOException {
+    return device
+        ? FileDescriptorIo.deviceSize(fd, path.toString())
+        : FileDescriptorIo.fileSize(fd, path.toString());
+  }
+
+  static boolean isDevice(Path path) throws IOException {
+    if (Files.isRegularFile(path)) {
+      return false;
+    }
+    if (!Files.exists(path)) {
+      return true; // opening it gives the reason
+    }
+    int type = (int) Files.getAttribute(path, "unix:mode") & S_IFMT;
+    if (type != S_IFBLK) {
+      throw new DiskRefusedException(
+          path, "it is neither a file nor a block device; check the path");
+    }
+    return true;
+  }
+
+  /** O_EXCL on a device makes the kernel refuse one that is mounted or part of something else. */
+  private static Opened openDevice(Path path, int access, int attempts) throws IOException {
+    int flags = access | O_CLOEXEC | O_EXCL | O_DIRECT;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return new Opened(FileDescriptorIo.open(path.toString(), flags, 0), true);
+      } catch (SyscallException e) {
+        if (e.errno() != Errno.EBUSY) {
+          throw e;
+        }
+        if (attempt == attempts) {
+          throw new DiskInUseException(e);
+        }
+        LockSupport.parkNanos(BUSY_PAUSE_NANOS);
+      }
+    }
+  }
+
+  private static Opened openDirect(Path path, int access) throws IOException {
+    int flags = access | O_CLOEXEC;
+    try {
+      return new Opened(FileDescriptorIo.open(path.toString(), flags | O_DIRECT, 0), true);
+    } catch (SyscallException e) {
+      if (e.errno() != Errno.EINVAL) {
+        throw e;
+      }
+      LOG.warn("path={} the file system has no O_DIRECT; data goes through its cache", path);
+      return new Opened(FileDescriptorIo.open(path.toString(), flags, 0), false);
+    }
+  }
+
+  @Override
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** Call at most once, before the first asynchronous transfer. */
+  void configure(DiskAccess access) {
+    discardMode = access.discard();
+    Optional<DiskAccess.Loop> diskLoop = access.loops().get().filter(_ -> direct);
+    offloaded =
+        diskLoop.map(it -> new OffloadedTransfers(path, fd, loop, it, this::transferHere, waiting));
+    offload = diskLoop.map(it -> offloadTo(it.executor()));
+  }
+
+  private Offload offloadTo(Executor diskLoop) {
+    return (work, done) ->
+        diskLoop.execute(
+            () -> {
+              work.run();
+              complete(0, _ -> done.run());
+            });
+  }
+
+  @Override
+  public Optional<Offload> offload() {
+    return offload;
+  }
+
+  boolean isBlockDevice() {
+    return device;
+  }
+
+  boolean isPartitioned() {
+    return marginBytes > 0;
+  }
+
+  /** Discards the content, and leaves a blank partition. Blocking; before any other use. */
+  void partition() throws IOException {
+    PoolPartition.create(raw, sizeBytes);
+    marginBytes = PoolPartition.MARGIN_BYTES;
+    sizeBytes -= 2L * marginBytes;
+  }
+
+  /** See {@link PoolPartition#ensureTable}. Blocking. */
+  boolean ensureTable(long diskId) throws IOException {
+    return device && isPartitioned() && raw.ensureTable(diskId);
+  }
+
+  /** What the file or device offers now, which may exceed {@link #sizeBytes}. Blocking. */
+  long presentBytes() throws IOException {
+    return size(fd, path, device) - 2L * marginBytes;
+  }
+
+  /** Determines the usable size of a file or device. May block. */
+  interface SizeProbe {
+    long usableBytes(int fd, boolean device);
+  }
+
+  /**
+   * Sets the size from a probe that runs on an I/O thread, so the descriptor stays open for it.
+   * Then runs {@code done} on the loop, unless the disk is closed.
+   */
+  void refreshSize(SizeProbe probe, Runnable done) {
+    if (!closed) {
+      submit(
+          () -> {
+            sizeBytes = probe.usableBytes(fd, device);
+            complete(0, _ -> done.run());
+          });
+    }
+  }
+
+  @Override
+  public int alignment() {
+    return ALIGNMENT_BYTES;
+  }
+
+  @Override
+  public void read(long offsetBytes, ByteBuffer into, Callback done) {
+    read(offsetBytes, into, () -> {}, done);
+  }
+
+  @Override
+  public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {
+    checkAligned(offsetBytes, into);
+    transfer(Operation.READ, offsetBytes, new ByteBuffer[] {into}, inspection, done);
+  }
+
+  @Override
+  public void write(long offsetBytes, ByteBuffer from, Callback done) {
+    checkAligned(offsetBytes, from);
+    transfer(Operation.WRITE, offsetBytes, new ByteBuffer[] {from}, done);
+  }
+
+  @Override
+  public void writeSynced(long offsetBytes, ByteBuffer from, Callback done) {
+    checkAligned(offsetBytes, from);
+    transfer(Operation.SYNCED_WRITE, offsetBytes, new ByteBuffer[] {from}, done);
+  }
+
+  @Override
+  public boolean writesInPlace(ByteBuffer buffer) {
+    return buffer.remaining() >= IN_PLACE_BYTES_MIN
+        && buffer.isDirect()
+        && buffer.alignmentOffset(buffer.position(), ALIGNMENT_BYTES) == 0;
+  }
+
+  @Override
+  public void writeVectored(long offsetBytes, ByteBuffer[] parts, Callback done) {
+    long at = offsetBytes;
+    for (ByteBuffer part : parts) {
+      checkAligned(at, part);
+      at += part.remaining();
+    }
+    transfer(Operation.WRITE, offsetBytes, parts, done);
+  }
+
+  @Override
+  public void sync(Callback done) {
+    transfer(Operation.SYNC, 0, new ByteBuffer[0], done);
+  }
+
+  private void transfer(Operation operation, long offset, ByteBuffer[] parts, Callback done) {
+    transfer(operation, offset, parts, () -> {}, done);
+  }
+
+  private void transfer(
+      Operation operation, long offset, ByteBuffer[] parts, Runnable inspection, Callback done) {
+    check(!closed, "%s is closed", path);
+    if (offloaded.isPresent()) {
+      offloaded.get().transfer(operation, marginBytes + offset, parts, inspection, done);
+    } else {
+      transferHere(operation, marginBytes + offset, parts, done);
+    }
+  }
+
+  private void transferHere(Operation operation, long offset, ByteBuffer[] parts, Callback done) {
+    if (transfers().isPresent()) {
+      transfers().get().transfer(operation, offset, parts, done);
+    } else {
+      waiting.transfer(operation, offset, parts, done);
+    }
+  }
+
+  /** Made by the first transfer, as that is on the loop's thread. */
+  private Optional<AsyncTransfers> transfers() {
+    if (!transfersTried) {
+      transfersTried = true;
+      if (direct) {
+        transfers = AsyncTransfers.open(path, fd, loop, readiness, waiting);
+      }
+      LOG.info("event=disk path={} direct={} async={}", path, direct, transfers.isPresent());
+    }
+    return transfers;
+  }
+
+  @Override
+  public long threadTransfers() {
+    return threadTransfers.get();
+  }
+
+  /** On one of our own threads. */
+  private final class Waiting implements AsyncTransfers.Fallback {
+    @Override
+    public void transfer(Operation operation, long offset, ByteBuffer[] parts, Callback done) {
+      threadTransfers.incrementAndGet();
+      calls.add(() -> complete(now(operation, offset, parts), done));
+    }
+
+    private int read(long offset, ByteBuffer buffer) {
+      long begun = System.nanoTime();
+      int errno = FileDescriptorIo.read(fd, buffer, offset);
+      if (System.nanoTime() - begun > SLOW_READ_NANOS) {
+        addThreadForBacklog();
+      }
+      return errno;
+    }
+
+    private int now(Operation operation, long offset, ByteBuffer[] parts) {
+      return switch (operation) {
+        case READ -> read(offset, parts[0]);
+        case WRITE -> FileDescriptorIo.writeVectored(fd, parts, offset);
+        case SYNCED_WRITE -> {
+          int errno = FileDescriptorIo.writeVectored(fd, parts, offset);
+          yield errno == 0 ? FileDescriptorIo.fdatasync(fd) : errno;
+        }
+        case SYNC -> FileDescriptorIo.fdatasync(fd);
+      };
+    }
+  }
+
+  @Override
+  public void readNow(long offsetBytes, ByteBuffer into) throws IOException {
+    checkAligned(offsetBytes, into);
+    raw.read(marginBytes + offsetBytes, into);
+  }
+
+  @Override
+  public Reading beginNow(long[] offsetsBytes, ByteBuffer[] into) {
+    int[] outcomes = new int[into.length];
+    CountDownLatch outstanding = new CountDownLatch(into.length);
+    for (int i = 0; i < into.length; i++) {
+      int index = i;
+      checkAligned(offsetsBytes[i], into[i]);
+      check(!closed, "%s is closed", path);
+      replayThreads.execute(
+          () -> {
+            outcomes[index] =
+                FileDescriptorIo.read(fd, into[index], marginBytes + offsetsBytes[index]);
+            outstanding.countDown();
+          });
+    }
+    return () -> {
+      try {
+        outstanding.await();
+      } catch (InterruptedException e) {
+        throw new IllegalStateException("nobody interrupts who opens " + path, e);
+      }
+      return outcomes;
+    };
+  }
+
+  @Override
+  public void writeNow(long offsetBytes, ByteBuffer from) throws IOException {
+    checkAligned(offsetBytes, from);
+    raw.write(marginBytes + offsetBytes, from);
+  }
+
+  @Override
+  public void syncNow() throws IOException {
+    raw.sync();
+  }
+
+  /** Devices only: a file stays allocated, so that a write never fails for the host's space. */
+  @Override
+  public void discard(long offsetBytes, long lengthBytes) {
+    if (device) {
+      submit(() -> FileDescriptorIo.discardDevice(fd, marginBytes + offsetBytes, lengthBytes));
+    }
+  }
+
+  @Override
+  public void discard(long offsetBytes, long lengthBytes, Callback done) {
+    submit(
+        () -> {
+          int errno = discardNow(marginBytes + offsetBytes, lengthBytes);
+          if (errno != 0) {
+            LOG.info("event=disk_discard_refused path={} errno={}", path, errno);
+          }
+          complete(errno, done);
+        });
+  }
+
+  @Override
+  public boolean canDiscard() {
+    return discardMode.covers(device);
+  }
+
+  private int discardNow(long offsetBytes, long lengthBytes) {
+    if (device) {
+      return FileDescriptorIo.discardDevice(fd, offsetBytes, lengthBytes);
+    }
+    try {
+      FileDescriptorIo.punchHole(fd, offsetBytes, lengthBytes, path.toString());
+      return 0;
+    } catch (SyscallException failed) {
+      return failed.errno();
+    }
+  }
+
+  /** Waits for the calls that were made; their completions are not run any more. */
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    synchronized (this) {
+      closed = true; // no thread is added from here on
+    }
+    replayThreads.close();
+    offloaded.ifPresent(OffloadedTransfers::close);
+    transfers.ifPresent(AsyncTransfers::close);
+    threads.forEach(ignored -> calls.add(END));
+    boolean interrupted = false;
+    for (Thread thread : threads) {
+      interrupted |= joinedInterrupted(thread);
+    }
+    FileDescriptorIo.close(fd);
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static boolean joinedInterrupted(Thread thread) {
+    boolean interrupted = false;
+    while (true) {
+      try {
+        thread.join();
+        return interrupted;
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+  }
+
+  private void submit(Runnable call) {
+    check(!closed, "%s is closed", path);
+    calls.add(call);
+  }
+
+  private void complete(int errno, Callback done) {
+    loop.execute(
+        () -> {
+          if (!closed) {
+            done.done(errno);
+          }
+        });
+  }
+
+  private void work() {
+    try {
+      for (Runnable call = calls.take(); !call.equals(END); call = calls.take()) {
+        call.run();
+      }
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("nobody interrupts the threads of " + path, e);
+    }
+  }
+
+  private void checkAligned(long offsetBytes, ByteBuffer buffer) {
+    check(
+        offsetBytes % ALIGNMENT_BYTES == 0
+            && buffer.remaining() % ALIGNMENT_BYTES == 0
+            && offsetBytes + buffer.remaining() <= sizeBytes
+            && buffer.isDirect(),
+        "transfer of %s bytes at %s on %s",
+        buffer.remaining(),
+        offsetBytes,
+        path);
+  }
+}

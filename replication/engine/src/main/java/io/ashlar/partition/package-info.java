@@ -1,0 +1,2 @@
+/** The partition table of a pool disk. */
+package io.ashlar.partition;

@@ -1,0 +1,771 @@
+package io.ashlar.store.map;
+
+import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
+import static io.ashlar.model.Blocks.EXTENT_SHIFT;
+import static io.ashlar.model.Invariants.check;
+
+import io.ashlar.block.BlockSeal;
+import io.ashlar.model.Address;
+import io.ashlar.model.Version;
+import io.ashlar.store.MappedBlock;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * The block map of a volume or snapshot: a three-level radix tree of {@link Shard}, {@link
+ * InteriorPage} and {@link Leaf}. Replaced blocks move to the map that the {@link Keeper} selects.
+ * Invariant: it reflects exactly the applied log entries. Callers pin the pages they use ({@link
+ * MapCache#hold}). Loop thread only.
+ */
+public final class VolumeMap {
+  /** Extents per interior page. */
+  public static final int EXTENTS_IN_NODE = InteriorPage.LEAVES;
+
+  /** A map without roots, and what else a disk keeps for each snapshot. */
+  private static final int OVERHEAD_BYTES = 512;
+
+  private final MapCache cache;
+  private final int replica;
+  private final int snapshot;
+  private final Keeper keeper;
+  private final TreeMap<Integer, Shard> shards = new TreeMap<>();
+  private long mappedBlocks;
+  private long highestVersion;
+  private long letGo;
+  private long storedUnits;
+  private boolean sealed;
+
+  /**
+   * Disk usage of the blocks above {@code countedAbove} in the extents below {@code countedEnd}.
+   */
+  private long countedUnits;
+
+  private long countedAbove;
+  private long countedEnd;
+
+  /** The interior page in which {@link ReadAhead} last saw a walk. */
+  long walkedMid = Long.MIN_VALUE;
+
+  /** Negative if the roots may have changed. */
+  private long heapBytes = -1;
+
+  /**
+   * @param replica its number on this disk
+   * @param snapshot the owning snapshot; 0 for the volume
+   * @param keeper selects the snapshot for replaced blocks
+   */
+  public VolumeMap(MapCache cache, int replica, int snapshot, Keeper keeper) {
+    this.cache = cache;
+    this.replica = replica;
+    this.snapshot = snapshot;
+    this.keeper = keeper;
+  }
+
+  int replica() {
+    return replica;
+  }
+
+  public int snapshot() {
+    return snapshot;
+  }
+
+  /** Unique among the maps of a disk. */
+  long id() {
+    return Address.of(snapshot, replica);
+  }
+
+  /** Blocks that hold data. */
+  public long mappedBlocks() {
+    return mappedBlocks;
+  }
+
+  /** Disk usage in units of 16 bytes, including dead subtrees that await reclamation. */
+  public long storedUnits() {
+    return storedUnits;
+  }
+
+  /** The average disk usage of a block. */
+  public long bytesPerBlock() {
+    long units = storedUnits / Math.max(1, mappedBlocks);
+    return Math.min(units, Leaf.unitsOf(0)) * NodeWord.UNIT_BYTES;
+  }
+
+  /**
+   * Blocks that hold data in whole extents, counted without I/O. An uncached interior page that the
+   * range covers in part is taken to be evenly filled.
+   */
+  public long mappedBlocksIn(long firstBlock, long endBlock) {
+    long count = 0;
+    long end = endBlock >>> EXTENT_SHIFT;
+    long extent = nextExtentAbove(0, firstBlock >>> EXTENT_SHIFT);
+    while (extent >= 0 && extent < end) {
+      long until = Math.min(end, firstExtentOf(midOf(extent) + 1));
+      InteriorPage mid = mid(extent);
+      count +=
+          mid == null
+              ? Math.ceilDiv(
+                  NodeWord.mappedBlocks(midWord(extent)) * (until - extent), EXTENTS_IN_NODE)
+              : mid.currentMappedBlocks(indexInMid(extent), indexInMid(until - 1) + 1);
+      extent = nextExtentAbove(0, until);
+    }
+    return count;
+  }
+
+  /** Whether the extent has data or lost blocks. A stored interior page must be cached. */
+  public boolean holdsData(long extent) {
+    Leaf leaf = leaf(extent);
+    long word = leafWord(extent);
+    return leaf != null
+        ? leaf.mappedBlocks() > 0
+        : word == NodeWord.LOST || NodeWord.mappedBlocks(word) > 0;
+  }
+
+  /** Whether any block was ever compressed or encrypted. */
+  boolean sealed() {
+    return sealed;
+  }
+
+  /** Accounts for reclaimed data of a dead subtree. */
+  public void reclaimed(int units) {
+    storedUnits -= units;
+  }
+
+  /** The highest version ever applied. */
+  public long highestVersion() {
+    return highestVersion;
+  }
+
+  /** The tombstone horizon: tombstones up to this version count as unmapped. */
+  public long letGo() {
+    return letGo;
+  }
+
+  public void letGo(long upToVersion) {
+    letGo = Math.max(letGo, upToVersion);
+  }
+
+  /** Restores the state from a checkpoint. */
+  public void restore(FrozenMaps.FrozenMap kept) {
+    mappedBlocks = kept.mappedBlocks();
+    highestVersion = kept.highestVersion();
+    letGo = kept.letGo();
+    storedUnits = kept.storedUnits();
+    sealed = kept.sealed();
+    shards.putAll(kept.shards());
+    restartCount();
+  }
+
+  // ---- counting the blocks above a version
+
+  /**
+   * The disk usage of the blocks above a version, in units of 16 bytes; empty until {@link
+   * #countExtent} has covered the map. Updates keep it current from then on, until another version
+   * is asked for.
+   */
+  public OptionalLong unitsAbove(long version) {
+    return nextUncounted(version) < 0 ? OptionalLong.of(countedUnits) : OptionalLong.empty();
+  }
+
+  /** The next extent that {@link #unitsAbove} lacks, or -1. */
+  public long nextUncounted(long version) {
+    if (version != countedAbove) {
+      countedAbove = version;
+      restartCount();
+    }
+    long next = countedEnd == Long.MAX_VALUE ? -1 : nextExtentAbove(version, countedEnd);
+    countedEnd = next < 0 ? Long.MAX_VALUE : next;
+    return next;
+  }
+
+  /** Counts a pinned extent, unless the count has restarted since it was the next one. */
+  public void countExtent(long extent) {
+    if (extent != countedEnd) {
+      return;
+    }
+    countedEnd++;
+    Leaf leaf = leaf(extent);
+    for (int i = 0; leaf != null && i < EXTENT_BLOCKS; i++) {
+      if (Place.isData(leaf.place(i)) && leaf.version(i) > countedAbove) {
+        countedUnits += leaf.liveUnits(i);
+      }
+    }
+  }
+
+  /** Also needed when blocks leave the map unread. */
+  private void restartCount() {
+    countedUnits = 0;
+    countedEnd = 0;
+  }
+
+  /** The heap that the roots take. */
+  public long heapBytes() {
+    if (heapBytes < 0) {
+      heapBytes = OVERHEAD_BYTES + shards.values().stream().mapToLong(Shard::heapBytes).sum();
+    }
+    return heapBytes;
+  }
+
+  public Collection<Shard> shards() {
+    return shards.values();
+  }
+
+  // ---- navigation
+
+  static int indexInMid(long extent) {
+    return (int) extent & (InteriorPage.LEAVES - 1);
+  }
+
+  Shard shard(long midNumber) {
+    return shards.get((int) (midNumber >>> Shard.MIDS_SHIFT));
+  }
+
+  Shard shardForWrite(long midNumber) {
+    heapBytes = -1;
+    return shards.computeIfAbsent((int) (midNumber >>> Shard.MIDS_SHIFT), Shard::new);
+  }
+
+  static int indexInShard(long midNumber) {
+    return (int) midNumber & (Shard.MIDS - 1);
+  }
+
+  /** The extent's interior page if cached, otherwise null. */
+  InteriorPage mid(long extent) {
+    long number = extent >>> InteriorPage.LEAVES_SHIFT;
+    Shard shard = shard(number);
+    return shard == null ? null : shard.mid(indexInShard(number));
+  }
+
+  Leaf leaf(long extent) {
+    InteriorPage mid = mid(extent);
+    return mid == null ? null : mid.leaf(indexInMid(extent));
+  }
+
+  /** The reference to the extent's interior page. */
+  public long midWord(long extent) {
+    long number = extent >>> InteriorPage.LEAVES_SHIFT;
+    Shard shard = shard(number);
+    return shard == null ? NodeWord.NONE : shard.word(indexInShard(number));
+  }
+
+  /** The first extent of an interior page. */
+  public static long firstExtentOf(long mid) {
+    return mid << InteriorPage.LEAVES_SHIFT;
+  }
+
+  /** The number of the extent's interior page. */
+  public static long midOf(long extent) {
+    return extent >>> InteriorPage.LEAVES_SHIFT;
+  }
+
+  /**
+   * The extents from this one to the end of an interior page that was trimmed whole; otherwise 0.
+   */
+  public long wholeTombstones(long extent) {
+    boolean whole = mid(extent) == null && midWord(extent) == NodeWord.TOMBSTONES;
+    return whole ? ((midOf(extent) + 1) << InteriorPage.LEAVES_SHIFT) - extent : 0;
+  }
+
+  public long midVersion(long extent) {
+    long number = extent >>> InteriorPage.LEAVES_SHIFT;
+    Shard shard = shard(number);
+    return shard == null ? 0 : shard.version(indexInShard(number));
+  }
+
+  /** The reference to the extent's leaf. A stored interior page must be cached. */
+  public long leafWord(long extent) {
+    InteriorPage mid = mid(extent);
+    return mid == null ? midWord(extent) : mid.word(indexInMid(extent));
+  }
+
+  /** At least the version of every block ever applied in the extent. */
+  public long extentVersion(long extent) {
+    InteriorPage mid = mid(extent);
+    return mid == null ? midVersion(extent) : mid.version(indexInMid(extent));
+  }
+
+  /** Blocks {@code first} to {@code end} - 1. */
+  public record Range(long first, long end) {}
+
+  /** The subranges, one per interior page, that may hold blocks above this version. */
+  public List<Range> maybeAbove(long firstBlock, long endBlock, long version) {
+    List<Range> found = new ArrayList<>();
+    MapWalk.over(
+        firstBlock,
+        endBlock,
+        (first, end) -> {
+          if (midVersion(first >>> EXTENT_SHIFT) > version) {
+            found.add(new Range(first, end));
+          }
+        });
+    return found;
+  }
+
+  /**
+   * The next extent that may be above this version, or -1. Exact if its interior page is cached or
+   * uniform.
+   */
+  public long nextExtentAbove(long version, long fromExtent) {
+    long extent = fromExtent;
+    while (true) {
+      long mid = extent >>> InteriorPage.LEAVES_SHIFT;
+      Integer shardNumber = shards.ceilingKey((int) (mid >>> Shard.MIDS_SHIFT));
+      if (shardNumber == null) {
+        return -1;
+      }
+      Shard shard = shards.get(shardNumber);
+      if (shard.firstMid() > mid) {
+        mid = shard.firstMid();
+        extent = mid << InteriorPage.LEAVES_SHIFT;
+      }
+      if (shard.version(indexInShard(mid)) > version && extentOrLater(extent, version) >= 0) {
+        return extentOrLater(extent, version);
+      }
+      extent = (mid + 1) << InteriorPage.LEAVES_SHIFT;
+    }
+  }
+
+  /** Searches one interior page. */
+  private long extentOrLater(long extent, long version) {
+    InteriorPage mid = mid(extent);
+    if (mid == null) {
+      return extent;
+    }
+    for (int i = indexInMid(extent); i < InteriorPage.LEAVES; i++) {
+      if (mid.version(i) > version) {
+        return mid.firstExtent() + i;
+      }
+    }
+    return -1;
+  }
+
+  // ---- reading
+
+  /** The block's location, {@link Place#NONE} or {@link Place#LOST}. */
+  public long place(long block) {
+    long extent = block >>> EXTENT_SHIFT;
+    Leaf leaf = leaf(extent);
+    if (leaf != null) {
+      return leaf.place(inLeaf(block));
+    }
+    return leafWord(extent) == NodeWord.LOST ? Place.LOST : Place.NONE;
+  }
+
+  /** The block's encoding; null if it is raw or has no data. */
+  public BlockSeal seal(long block) {
+    Leaf leaf = leaf(block >>> EXTENT_SHIFT);
+    return leaf == null ? null : leaf.seal(inLeaf(block));
+  }
+
+  /** Whether the block's index page was corrupt. */
+  public boolean isLost(long block) {
+    return place(block) == Place.LOST;
+  }
+
+  public int crc(long block) {
+    Leaf leaf = leaf(block >>> EXTENT_SHIFT);
+    return leaf == null ? 0 : leaf.crc(inLeaf(block));
+  }
+
+  /** Version of the block's data or tombstone; 0 if it is unmapped. */
+  public long version(long block) {
+    long extent = block >>> EXTENT_SHIFT;
+    Leaf leaf = leaf(extent);
+    if (leaf != null) {
+      long version = leaf.version(inLeaf(block));
+      return leaf.page(inLeaf(block)) == 0 && version <= letGo ? 0 : version;
+    }
+    long word = leafWord(extent);
+    check(!NodeWord.isNode(word), "block %s was looked up before its map was loaded", block);
+    long version = word == NodeWord.TOMBSTONES ? extentVersion(extent) : 0;
+    return version <= letGo ? 0 : version;
+  }
+
+  static int inLeaf(long block) {
+    return (int) block & (EXTENT_BLOCKS - 1);
+  }
+
+  /** Whether these blocks can be looked up without I/O. */
+  public boolean isHere(long firstBlock, long endBlock) {
+    for (long extent = firstBlock >>> EXTENT_SHIFT;
+        extent <= (endBlock - 1) >>> EXTENT_SHIFT;
+        extent++) {
+      if (leaf(extent) == null && NodeWord.isNode(leafWord(extent))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Loads the blocks' index pages with blocking I/O. */
+  public void loadNow(long firstBlock, long endBlock) {
+    for (long extent = firstBlock >>> EXTENT_SHIFT;
+        extent <= (endBlock - 1) >>> EXTENT_SHIFT;
+        extent++) {
+      if (mid(extent) == null && NodeWord.isNode(midWord(extent))) {
+        cache.loadInterior(this, extent);
+      }
+      if (leaf(extent) == null && NodeWord.isNode(leafWord(extent))) {
+        cache.loadLeaf(this, extent);
+      }
+    }
+  }
+
+  /** Receives every block that is not unmapped. */
+  public interface BlockVisitor {
+    void block(long block, long version, long place);
+  }
+
+  /** Traverses a shard with blocking I/O, for inspection. */
+  public void visitNow(int shardNumber, BlockVisitor visitor) {
+    Shard shard = shards.get(shardNumber);
+    for (int i = 0; i < Shard.MIDS; i++) {
+      long firstExtent = firstExtentOf(shard.firstMid() + i);
+      if (shard.mid(i) != null || NodeWord.isNode(shard.word(i))) {
+        for (int extent = 0; extent < EXTENTS_IN_NODE; extent++) {
+          visitExtent(firstExtent + extent, visitor);
+        }
+      }
+    }
+  }
+
+  private void visitExtent(long extent, BlockVisitor visitor) {
+    long first = extent << EXTENT_SHIFT;
+    loadNow(first, first + 1);
+    for (long block = first; block < first + EXTENT_BLOCKS; block++) {
+      if (version(block) != 0 || place(block) != 0) {
+        visitor.block(block, version(block), place(block));
+      }
+    }
+  }
+
+  // ---- updates
+
+  /** Maps a block to a location; {@code seal} is null for a raw block. */
+  public void put(long block, long version, long place, int crc, BlockSeal seal) {
+    Leaf leaf = leafForWrite(block >>> EXTENT_SHIFT);
+    cache.markDirty(leaf);
+    set(leaf, inLeaf(block), version, place, crc, seal);
+    raise(leaf.mid, leaf.index, version);
+  }
+
+  /** Maps the blocks of consecutive DATA entries, with one lookup for each leaf. */
+  public void putAll(MappedBlock[] entries, int from, long[] places) {
+    int i = 0;
+    while (i < places.length) {
+      long extent = entries[from + i].block() >>> EXTENT_SHIFT;
+      Leaf leaf = leafForWrite(extent);
+      cache.markDirty(leaf);
+      long highest = Version.NONE;
+      for (; i < places.length && entries[from + i].block() >>> EXTENT_SHIFT == extent; i++) {
+        MappedBlock entry = entries[from + i];
+        set(leaf, inLeaf(entry.block()), entry.version(), places[i], entry.crc(), entry.seal());
+        highest = Math.max(highest, entry.version());
+      }
+      raise(leaf.mid, leaf.index, highest);
+    }
+  }
+
+  private void set(Leaf leaf, int i, long version, long place, int crc, BlockSeal seal) {
+    if (seal != null) {
+      sealed = true;
+      if (!leaf.wide()) {
+        cache.widen(leaf);
+      }
+    }
+    boolean retained = retainInSnapshot(keeper, leaf, i, version);
+    if (leaf.page(i) == 0) {
+      mappedBlocks++;
+    }
+    releaseBlock(leaf, i, retained);
+    leaf.set(i, version, place, crc, seal);
+    addLive(leaf, i, 1);
+  }
+
+  /** Passes a block that is being replaced to the snapshot that needs it, if any does. */
+  private static boolean retainInSnapshot(Keeper keeper, Leaf leaf, int i, long by) {
+    long block = (leaf.number() << EXTENT_SHIFT) + i;
+    if (leaf.page(i) == 0 && leaf.version(i) != Version.NONE) {
+      keeper.retainTombstones(block, block + 1, leaf.version(i), by);
+    }
+    VolumeMap other = leaf.page(i) == 0 ? null : keeper.keeperOf(leaf.version(i), by);
+    if (other != null) {
+      if (leaf.place(i) == Place.LOST) {
+        other.putLost(block, leaf.mid.version(leaf.index));
+      } else {
+        other.put(block, leaf.version(i), leaf.place(i), leaf.crc(i), leaf.seal(i));
+      }
+    }
+    return other != null;
+  }
+
+  /**
+   * Marks a block as lost unless it has data.
+   *
+   * @param extentVersion from the source map. Merges and shard moves skip extents without a
+   *     version, after which older snapshots would read zeros
+   */
+  public void putLost(long block, long extentVersion) {
+    Leaf leaf = leafForWrite(block >>> EXTENT_SHIFT);
+    cache.markDirty(leaf);
+    int i = inLeaf(block);
+    if (leaf.page(i) == 0) { // otherwise the snapshot's block is known
+      mappedBlocks++;
+      leaf.set(i, 0, (int) Place.LOST, 0);
+      raise(leaf.mid, leaf.index, Math.max(Version.NONE + 1, extentVersion));
+    }
+  }
+
+  private void releaseBlock(Leaf leaf, int i, boolean retained) {
+    if (Place.isData(leaf.place(i))) {
+      addLive(leaf, i, -1);
+      if (!retained) {
+        cache.store().blockDied(leaf.place(i), leaf.liveUnits(i));
+      }
+    }
+  }
+
+  private void addLive(Leaf leaf, int i, int sign) {
+    int units = sign * leaf.liveUnits(i);
+    storedUnits += units;
+    if (leaf.number() < countedEnd && leaf.version(i) > countedAbove) {
+      countedUnits += units;
+    }
+    cache.store().blockLive(leaf.pageNumber(i), units);
+  }
+
+  /** Relocates a block if it is still at {@code from}. */
+  public boolean move(long block, long from, long to) {
+    if (place(block) != from) {
+      return false;
+    }
+    Leaf leaf = leafForWrite(block >>> EXTENT_SHIFT);
+    int i = inLeaf(block);
+    cache.markDirty(leaf);
+    releaseBlock(leaf, i, false);
+    leaf.move(i, to);
+    addLive(leaf, i, 1);
+    return true;
+  }
+
+  /** Relocates a block by version during replay, where the old location is unknown. */
+  public boolean moveVersion(long block, long version, long to) {
+    long from = place(block);
+    return Place.isData(from) && version(block) == version && move(block, from, to);
+  }
+
+  /** Marks all blocks of a leaf as lost and corrects the block count. */
+  void markLost(Leaf leaf, long word) {
+    leaf.markLost();
+    restartCount();
+    mappedBlocks += EXTENT_BLOCKS - NodeWord.mappedBlocks(word);
+    cache.markDirty(leaf);
+  }
+
+  /** Marks all leaves of an interior page as lost; only the version in the root survives. */
+  void markLost(InteriorPage mid, long word) {
+    long version = mid.shard.version(mid.index);
+    mid.fill(
+        version, version == 0 ? NodeWord.NONE : NodeWord.LOST); // without a version it was empty
+    restartCount();
+    mappedBlocks -= NodeWord.mappedBlocks(word);
+    cache.markDirty(mid);
+  }
+
+  private Leaf leafForWrite(long extent) {
+    Leaf leaf = leaf(extent);
+    return leaf != null ? leaf : cache.loadLeaf(this, extent);
+  }
+
+  private void raise(InteriorPage mid, int index, long version) {
+    if (version > mid.version(index) && mid.word(index) == NodeWord.TOMBSTONES) {
+      // Implicit tombstones share the extent's version, so they need a leaf before it rises.
+      cache.markDirty(cache.loadLeaf(this, mid.firstExtent() + index));
+    }
+    raiseVersions(mid, index, version);
+  }
+
+  void raiseVersions(InteriorPage mid, int index, long version) {
+    if (version > mid.version(index)) {
+      cache.markDirty(mid);
+      mid.setVersion(index, version);
+    }
+    if (version > mid.shard.version(mid.index)) {
+      mid.shard.setVersion(mid.index, version);
+      heapBytes = -1;
+    }
+    highestVersion = Math.max(highestVersion, version);
+  }
+
+  /** Raises extents to at least this version. */
+  public void raise(long firstExtent, long endExtent, long version) {
+    for (long extent = firstExtent; extent < endExtent; extent++) {
+      InteriorPage mid = mid(extent);
+      raise(mid != null ? mid : cache.loadInterior(this, extent), indexInMid(extent), version);
+    }
+  }
+
+  /**
+   * Makes the range tombstones of this version, or unmapped for 0. Fully covered subtrees are
+   * detached unread and reclaimed later, unless a snapshot may need their blocks.
+   */
+  public void assign(long first, long end, long version) {
+    new RangeAssignment(this, cache, keeper, version).assign(first, end);
+    highestVersion = Math.max(highestVersion, version);
+  }
+
+  /** {@link RangeAssignment#addTombstones}. */
+  public void addTombstones(long first, long end, long version) {
+    new RangeAssignment(this, cache, keeper, version).addTombstones(first, end);
+  }
+
+  /**
+   * Unmaps a range without passing its blocks to snapshots. Its whole extents lose their versions,
+   * or every start would take a shard that has moved away for a leftover, and drop it again.
+   */
+  public void forget(long first, long end) {
+    new RangeAssignment(this, cache, Keeper.NONE, 0).assign(first, end);
+    long extent = Math.ceilDiv(first, EXTENT_BLOCKS);
+    while (extent < end >>> EXTENT_SHIFT) {
+      long until = Math.min(end >>> EXTENT_SHIFT, firstExtentOf(midOf(extent) + 1));
+      InteriorPage mid = mid(extent);
+      if (mid != null) { // otherwise it was never written
+        cache.markDirty(mid);
+        for (int i = indexInMid(extent); i <= indexInMid(until - 1); i++) {
+          mid.setVersion(i, 0);
+        }
+        mid.shard.setVersion(mid.index, mid.highestVersion());
+      }
+      extent = until;
+    }
+  }
+
+  /** Whether {@link #assign} can skip loading this interior page. */
+  boolean assignsWholeMid(long firstExtent, long version) {
+    return new RangeAssignment(this, cache, keeper, version).skipsMid(firstExtent);
+  }
+
+  /** Whether {@link #assign} can skip loading this leaf. */
+  boolean assignsWholeLeaf(long word) {
+    return !RangeAssignment.mustDescend(keeper, word);
+  }
+
+  /**
+   * The end of the next {@link #assign} step: one interior page if snapshots may need its blocks,
+   * otherwise everything up to the next such page.
+   */
+  public long assignedAtOnce(long first, long end) {
+    if (keeper.isEmpty()) {
+      return end;
+    }
+    long extent = first >>> EXTENT_SHIFT;
+    if (mayBeKept(extent)) {
+      return Math.min(end, firstExtentOf(midOf(extent) + 1) << EXTENT_SHIFT);
+    }
+    do {
+      extent = nextExtentAbove(0, firstExtentOf(midOf(extent) + 1));
+    } while (extent >= 0 && extent << EXTENT_SHIFT < end && !mayBeKept(extent));
+    return extent < 0 ? end : Math.min(end, firstExtentOf(midOf(extent)) << EXTENT_SHIFT);
+  }
+
+  /** Whether snapshots may need blocks under this extent's interior page. */
+  public boolean mayBeKept(long extent) {
+    return !keeper.isEmpty()
+        && (mid(extent) != null || RangeAssignment.mustDescendIntoMid(keeper, midWord(extent)));
+  }
+
+  void reclaimSubtree(boolean leaf, long number, long word) {
+    if (NodeWord.isNode(word)) {
+      mappedBlocks -= NodeWord.mappedBlocks(word);
+      restartCount();
+      long name = Address.of(snapshot, number);
+      cache.store().reclaim(new DeadNode(replica, leaf, sealed, name, word));
+    }
+  }
+
+  /** Makes one block of a dirty leaf a tombstone, or unmapped for version 0. */
+  void clear(Keeper to, Leaf leaf, int i, long version) {
+    boolean retained = retainInSnapshot(to, leaf, i, version);
+    if (leaf.page(i) != 0) {
+      mappedBlocks--;
+    }
+    releaseBlock(leaf, i, retained);
+    leaf.set(i, version, 0, 0);
+  }
+
+  /**
+   * Marks an index page dirty if it is stored at this location. The caller has pinned it, if it
+   * exists.
+   *
+   * @param above whether it is an interior page
+   * @param number within its level
+   * @return whether it is stored there
+   */
+  public boolean rewriteIfAt(boolean above, long number, long place, int offsetBytes) {
+    Node node = nodeAt(above, number, place, offsetBytes);
+    if (node != null) {
+      cache.markDirty(node);
+    }
+    return node != null;
+  }
+
+  /** Like {@link #rewriteIfAt}, without marking the page. */
+  public boolean isAt(boolean above, long number, long place, int offsetBytes) {
+    return nodeAt(above, number, place, offsetBytes) != null;
+  }
+
+  private Node nodeAt(boolean above, long number, long place, int offsetBytes) {
+    long extent = above ? firstExtentOf(number) : number;
+    InteriorPage mid = mid(extent);
+    Node node = above || mid == null ? mid : mid.leaf(indexInMid(extent));
+    boolean there =
+        node != null
+            && node.isLeaf() != above
+            && NodeWord.pageNumber(node.word()) == place
+            && NodeWord.offsetBytes(node.word()) == offsetBytes;
+    return there ? node : null;
+  }
+
+  /** Releases all blocks and index pages of a deleted replica or snapshot. */
+  public void drop() {
+    // Each root is released before the next one adds to the reclamation queue.
+    while (!shards.isEmpty()) {
+      Shard shard = shards.pollFirstEntry().getValue();
+      for (int i = 0; i < Shard.MIDS; i++) {
+        InteriorPage mid = shard.mid(i);
+        if (mid == null || cache.tryEvict(mid)) {
+          reclaimSubtree(false, shard.firstMid() + i, shard.word(i));
+        } else {
+          drop(mid);
+        }
+      }
+    }
+    heapBytes = -1;
+    restartCount();
+    mappedBlocks = 0;
+  }
+
+  private void drop(InteriorPage mid) {
+    for (int i = 0; i < InteriorPage.LEAVES; i++) {
+      Leaf leaf = mid.leaf(i);
+      if (leaf == null) {
+        reclaimSubtree(true, mid.firstExtent() + i, mid.word(i));
+      } else {
+        for (int block = 0; block < EXTENT_BLOCKS; block++) {
+          releaseBlock(leaf, block, false);
+        }
+        drop((Node) leaf);
+      }
+    }
+    drop((Node) mid);
+  }
+
+  private void drop(Node node) {
+    if (NodeWord.isNode(node.word())) {
+      cache.store().nodeLive(node.word(), -1);
+    }
+    cache.remove(node);
+  }
+}

@@ -1,0 +1,724 @@
+package io.ashlar.store.pool;
+
+import static io.ashlar.model.Blocks.EXTENT_SHIFT;
+
+import io.ashlar.block.BlockKind;
+import io.ashlar.block.BlockRun;
+import io.ashlar.block.Runs;
+import io.ashlar.budget.BulkBudget;
+import io.ashlar.env.Roster;
+import io.ashlar.model.BlockPositions;
+import io.ashlar.model.ChangedExtents;
+import io.ashlar.model.ExtentLayers;
+import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.Spread;
+import io.ashlar.store.RangeUsage;
+import io.ashlar.store.ReplicaStore;
+import io.ashlar.store.ReplicaStore.Callback;
+import io.ashlar.store.ReplicaStore.ExtentsCallback;
+import io.ashlar.store.ReplicaStore.ReadCallback;
+import io.ashlar.store.ReplicaStore.Result;
+import io.ashlar.store.ReplicaStore.TailCallback;
+import io.ashlar.store.SpaceUse;
+import io.ashlar.store.UnderWay;
+import io.ashlar.store.engine.LogReplica;
+import io.ashlar.store.schedule.IoClass;
+import io.ashlar.store.schedule.IoOwner;
+import io.ashlar.store.schedule.MonitoredDisk;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * A replica sharded over several disks. {@link ShardRouter} routes operations, {@link
+ * ShardPlacement} allocates shards, {@link ShardMove} migrates them, and {@link MetadataMirror}
+ * persists the table. Invariant: each allocated shard has one owning disk. Loop thread only.
+ */
+public final class PoolReplica implements ReplicaStore {
+  private final DiskPool pool;
+  private final ReplicaParts parts;
+  private final PoolRecovery recovery;
+  private final MetadataMirror state;
+  private final ShardRouter router = new ShardRouter();
+  private final PoolReads reads;
+  private final SpaceReservation reservation = new SpaceReservation(this::canReleaseDisk);
+  private final ShardPlacement placement;
+  private final UnderWay writes = new UnderWay();
+
+  /** Part creations in flight. */
+  private final UnderWay partCreations = new UnderWay();
+
+  /** The disks on which a part is being created. */
+  private final Set<PoolDisk> creatingOn = new HashSet<>();
+
+  /** The latest requested list, which new parts must adopt. */
+  private List<Snapshot> snapshots;
+
+  private boolean settled;
+
+  /**
+   * @param found its parts on the present disks
+   * @param stayed the disks that were continuously in the roster
+   */
+  PoolReplica(DiskPool pool, Map<PoolDisk, LogReplica> found, Roster.Known stayed) {
+    this.pool = pool;
+    Map<PoolDisk, LogReplica> byDisk = new LinkedHashMap<>(found);
+    this.parts = new ReplicaParts(pool, byDisk);
+    this.reads = new PoolReads(pool, parts, router);
+    this.recovery = new PoolRecovery(pool, byDisk, stayed);
+    this.settled = !recovery.isNeeded();
+    this.state =
+        new MetadataMirror(
+            pool, byDisk, recovery.meta(), settled, recovery.isProvisional(), this::changed);
+    this.placement = new ShardPlacement(pool, state, router, this::forNewShards, this::vouch);
+    parts.forEach(reservation::add);
+    snapshots = recovery.snapshots();
+    changed();
+  }
+
+  /** The part with the highest metadata sequence. */
+  static LogReplica newest(Collection<LogReplica> parts) {
+    return parts.stream()
+        .max(Comparator.comparingLong(part -> part.meta().spread().sequence()))
+        .orElseThrow();
+  }
+
+  private void changed() {
+    router.update(state.durable().spread(), parts.disks());
+  }
+
+  // ---- the disks
+
+  /** Runs recovery across the disks. */
+  void recover(Callback done) {
+    Runnable over = partCreations.begin();
+    recovery.run(
+        state,
+        result -> {
+          settled = true;
+          parts.disks().forEach(reservation::remove);
+          parts.forEach(reservation::add);
+          changed();
+          over.run();
+          done.done(result);
+        });
+  }
+
+  /** Disks on which a part neither exists nor is being created. */
+  List<PoolDisk> disksWithoutPart() {
+    return pool.disks().stream()
+        .filter(disk -> settled && !parts.has(disk) && !creatingOn.contains(disk))
+        .toList();
+  }
+
+  /** Whether this disk has the only copy of the metadata. */
+  boolean isOnlyOn(PoolDisk disk) {
+    return parts.disks().equals(Set.of(disk));
+  }
+
+  /** Creates a part on a disk that is new or was full. */
+  void createPart(PoolDisk disk, Callback done) {
+    Runnable over = partCreations.begin();
+    creatingOn.add(disk);
+    pool.catalog()
+        .createPart(
+            disk,
+            metaForNewPart(),
+            result -> {
+              creatingOn.remove(disk);
+              if (result == Result.OK && !disk.isOffline()) {
+                parts.put(disk, disk.store().replica(meta().volume()).orElseThrow());
+                reservation.add(disk, parts.on(disk));
+                parts
+                    .on(disk)
+                    .keepSnapshots(snapshots, disk.track(kept -> state.change(old -> old, done)));
+              } else {
+                done.done(result);
+              }
+              over.run();
+            });
+  }
+
+  /** The new part misses any change in flight, so it must not be trusted on its own. */
+  private ReplicaMeta metaForNewPart() {
+    ReplicaMeta meta = meta();
+    Spread older = meta.spread().withSequence(meta.spread().sequence() - 1);
+    return meta.withUnclean(true).withSpread(older);
+  }
+
+  /** Forgets a failed disk and returns whether it held shards. */
+  boolean diskRemoved(PoolDisk disk) {
+    if (!parts.remove(disk)) {
+      return false;
+    }
+    reservation.remove(disk);
+    boolean had = shardsOn(disk) > 0;
+    changed();
+    router.move().filter(move -> move.involves(disk)).ifPresent(move -> move.abort(Result.GONE));
+    return had;
+  }
+
+  /**
+   * Whether the reservation on a full disk can be released. Aborts a move to that disk, leaving the
+   * writes to the source.
+   */
+  private boolean canReleaseDisk(PoolDisk disk) {
+    if (shardsOn(disk) > 0 || placement.chose(disk)) {
+      return false;
+    }
+    router.move().filter(move -> move.to() == disk).ifPresent(m -> m.abort(Result.NO_SPACE));
+    return router.move().filter(move -> move.mayWriteTo(disk)).isEmpty();
+  }
+
+  /** Whether the disk holds a shard or takes part in a move. */
+  boolean needs(PoolDisk disk) {
+    return router.needs(disk);
+  }
+
+  int shardsOn(PoolDisk disk) {
+    return router.spread().countOn(disk.id());
+  }
+
+  /** Disks that have space and are not draining. */
+  private List<PoolDisk> eligibleDisks() {
+    return reservation.candidates().stream().filter(disk -> !disk.isDraining()).toList();
+  }
+
+  /** Falls back to draining disks, because a first write must go somewhere. */
+  private List<PoolDisk> forNewShards() {
+    List<PoolDisk> staying = eligibleDisks();
+    return staying.isEmpty() ? reservation.candidates() : staying;
+  }
+
+  Spread spread() {
+    return router.spread();
+  }
+
+  void updateTable(UnaryOperator<Spread> step, Callback done) {
+    state.updateTable(step, done);
+  }
+
+  void handOver(PoolDisk owner, UnaryOperator<Spread> step, Callback done) {
+    state.handOver(owner, step, done);
+  }
+
+  LogReplica partOn(PoolDisk disk) {
+    return parts.on(disk);
+  }
+
+  /** The part with this block; null if the shard is unallocated or its disk is missing. */
+  public LogReplica partOf(long block) {
+    PoolDisk disk = router.diskOf(block);
+    return disk == null ? null : parts.on(disk);
+  }
+
+  // ---- moving shards
+
+  /**
+   * Moves one shard off a disk, online.
+   *
+   * @param done OK if one moved or none was left, NO_SPACE if it fits nowhere, GONE to retry later
+   */
+  void moveOne(PoolDisk from, Callback done) {
+    moveOne(from, eligibleDisks(), done);
+  }
+
+  /** Tries each candidate, since the shard may not fit on the allocator's first choice. */
+  private void moveOne(PoolDisk from, List<PoolDisk> candidates, Callback done) {
+    OptionalInt shard = router.spread().firstOn(from.id());
+    if (shard.isEmpty()) {
+      Result result = needs(from) ? Result.GONE : Result.OK; // a move is in progress
+      pool.later(() -> done.done(result));
+      return;
+    }
+    boolean mayMove = mayMove();
+    List<PoolDisk> others =
+        eligibleDisks().stream().filter(disk -> disk != from && candidates.contains(disk)).toList();
+    Optional<PoolDisk> to = mayMove ? pool.catalog().allocator(others).next() : Optional.empty();
+    if (to.isEmpty()) {
+      pool.later(() -> done.done(mayMove ? Result.NO_SPACE : Result.GONE));
+      return;
+    }
+    List<PoolDisk> next = others.stream().filter(disk -> disk != to.get()).toList();
+    Callback moved =
+        result -> {
+          if (result == Result.NO_SPACE && from.isDraining() && !from.isOffline()) {
+            moveOne(from, next, done);
+          } else {
+            done.done(result);
+          }
+        };
+    move(shard.getAsInt(), from, to.get(), MovePolicy.EVACUATION, moved);
+  }
+
+  /** Whether no other move, recovery or resync is in progress. */
+  boolean mayMove() {
+    return router.move().isEmpty() && settled && meta().incomplete().isEmpty();
+  }
+
+  /**
+   * Moves a shard, online.
+   *
+   * @param done OK if it moved, NO_SPACE if the target is full, GONE to retry later
+   */
+  void move(int shard, PoolDisk from, PoolDisk to, MovePolicy policy, Callback done) {
+    if (!mayMove()
+        || !pool.catalog().contains(this)
+        || !parts.has(from)
+        || !spread().isOn(shard, from.id())) {
+      pool.later(() -> done.done(Result.GONE));
+    } else if (!eligibleDisks().contains(to)) {
+      pool.later(() -> done.done(Result.NO_SPACE));
+    } else {
+      ShardMove move = new ShardMove(pool, this, shard, from, to, policy, done);
+      router.move(Optional.of(move));
+      move.start();
+    }
+  }
+
+  /** An estimate of the space that a shard takes on a disk, with its snapshots. */
+  long bytesOf(int shard, PoolDisk disk) {
+    return usage(parts.on(disk), shard).allBytes();
+  }
+
+  /** The second copy of a moving shard. */
+  RangeUsage duplicate() {
+    return router.move().map(move -> usage(move.duplicate(), move.shard())).orElse(RangeUsage.NONE);
+  }
+
+  private RangeUsage usage(LogReplica part, int shard) {
+    return parts.all().contains(part)
+        ? part.usage(spread().firstBlock(shard), spread().endBlock(shard))
+        : RangeUsage.NONE;
+  }
+
+  /**
+   * Cancels background work for a deletion.
+   *
+   * @param deleteParts runs once no part is being created
+   */
+  void deleted(Runnable deleteParts) {
+    router.move().ifPresent(ShardMove::cancel);
+    partCreations.afterThese(deleteParts);
+  }
+
+  void moveEnded() {
+    router.move(Optional.empty());
+    placement.pump();
+  }
+
+  /** Runs the task once all earlier reads have completed. */
+  void afterReads(Runnable task) {
+    reads.afterPending(task);
+  }
+
+  /** Runs the task once all earlier writes have completed. */
+  void afterWrites(Runnable task) {
+    writes.afterThese(task);
+  }
+
+  // ---- dispatch
+
+  private interface PieceWrite {
+    void at(LogReplica part, DiskRange range, Callback partDone);
+  }
+
+  /**
+   * Dispatches a write to the parts that own the range.
+   *
+   * @param dispatched runs once it is submitted to all of them
+   */
+  private void write(
+      long first, long end, Callback done, PieceWrite operation, Runnable dispatched) {
+    placement.whenPlaced(
+        first,
+        end,
+        done,
+        partDone -> {
+          List<DiskRange> ranges = router.split(first, end);
+          Runnable over = writes.begin();
+          FanIn all =
+              new FanIn(
+                  ranges.size() + 1,
+                  result -> {
+                    partDone.done(result);
+                    over.run();
+                  });
+          for (DiskRange range : ranges) {
+            writeOn(range, operation, all);
+          }
+          dispatched.run();
+          all.done(Result.OK);
+        });
+  }
+
+  /** During a move a write must succeed on both disks, since either may end up as the owner. */
+  private void writeOn(DiskRange range, PieceWrite operation, FanIn all) {
+    if (range.mirror() != null) {
+      all.expectOneMore();
+      writeOn(range, range.mirror(), operation, all);
+    }
+    writeOn(range, range.disk(), operation, all);
+  }
+
+  private void writeOn(DiskRange range, PoolDisk disk, PieceWrite operation, FanIn all) {
+    if (disk == null || !parts.has(disk)) {
+      pool.later(() -> all.done(parts.missingDiskResult()));
+    } else {
+      operation.at(parts.on(disk), range, parts.tracked(disk, all));
+    }
+  }
+
+  // ---- state
+
+  @Override
+  public ReplicaMeta meta() {
+    return state.durable();
+  }
+
+  @Override
+  public boolean isSettled() {
+    return settled;
+  }
+
+  @Override
+  public boolean isComplete() {
+    return router.isComplete();
+  }
+
+  @Override
+  public boolean lacksTailMarks() {
+    return parts.all().stream().anyMatch(LogReplica::lacksTailMarks);
+  }
+
+  @Override
+  public List<long[]> fresh() {
+    return router.spread().fresh();
+  }
+
+  @Override
+  public void persistMeta(ReplicaMeta next, Callback done) {
+    state.persist(next, done);
+  }
+
+  @Override
+  public void noteProgress(long watermark, long durableVersion) {
+    parts.all().forEach(part -> part.noteProgress(watermark, durableVersion));
+  }
+
+  @Override
+  public void noteFlushed(long version) {
+    parts.all().forEach(part -> part.noteFlushed(version));
+  }
+
+  @Override
+  public boolean reserve(int blocks) {
+    return reserve(blocks, SpaceUse.OVERWRITE);
+  }
+
+  @Override
+  public boolean reserve(int blocks, SpaceUse use) {
+    return reservation.reserve(blocks, use);
+  }
+
+  @Override
+  public void unreserve(int blocks) {
+    reservation.unreserve(blocks);
+  }
+
+  // ---- writes
+
+  @Override
+  public void applyIfNewer(BlockRun run, boolean reserved, Callback done) {
+    write(
+        run.firstBlock(),
+        run.endBlock(),
+        done,
+        (part, range, partDone) ->
+            part.applyIfNewer(Runs.part(run, range.first(), range.end()), reserved, partDone),
+        () -> {
+          if (reserved) {
+            consumeReservation(run);
+          }
+          run.release();
+        });
+  }
+
+  /** The disks that receive the write consume their own reservations. */
+  private void consumeReservation(BlockRun run) {
+    for (DiskRange range : router.split(run.firstBlock(), run.endBlock())) {
+      reservation.use(range, dataBlocks(run, range));
+    }
+  }
+
+  private static int dataBlocks(BlockRun run, DiskRange range) {
+    int count = 0;
+    for (long block = range.first(); block < range.end(); block++) {
+      count += run.kinds()[(int) (block - run.firstBlock())] == BlockKind.DATA ? 1 : 0;
+    }
+    return count;
+  }
+
+  @Override
+  public void applyRangeIfNewer(long firstBlock, long blocks, long version, Callback done) {
+    write(
+        firstBlock,
+        firstBlock + blocks,
+        done,
+        (part, range, partDone) ->
+            part.applyRangeIfNewer(range.first(), range.end() - range.first(), version, partDone),
+        () -> {});
+  }
+
+  @Override
+  public void replace(BlockRun run, long keepFrom, Callback done) {
+    router.move().ifPresent(move -> move.abort(Result.GONE));
+    write(
+        run.firstBlock(),
+        run.endBlock(),
+        done,
+        (part, range, partDone) ->
+            part.replace(Runs.part(run, range.first(), range.end()), keepFrom, partDone),
+        run::release);
+  }
+
+  @Override
+  public void repair(BlockRun run, Callback done) {
+    write(
+        run.firstBlock(),
+        run.endBlock(),
+        done,
+        (part, range, partDone) ->
+            part.repair(Runs.part(run, range.first(), range.end()), partDone),
+        run::release);
+  }
+
+  @Override
+  public void raiseExtents(long[] extents, long[] versions, Callback done) {
+    if (extents.length == 0) {
+      pool.later(() -> done.done(Result.OK));
+      return;
+    }
+    write(
+        extents[0] << EXTENT_SHIFT,
+        (extents[extents.length - 1] + 1) << EXTENT_SHIFT,
+        done,
+        (part, range, partDone) -> raise(part, range, extents, versions, partDone),
+        () -> {});
+  }
+
+  private static void raise(
+      LogReplica part, DiskRange range, long[] extents, long[] versions, Callback partDone) {
+    List<Integer> mine = new ArrayList<>();
+    for (int i = 0; i < extents.length; i++) {
+      long block = extents[i] << EXTENT_SHIFT;
+      if (block >= range.first() && block < range.end()) {
+        mine.add(i);
+      }
+    }
+    part.raiseExtents(
+        mine.stream().mapToLong(i -> extents[i]).toArray(),
+        mine.stream().mapToLong(i -> versions[i]).toArray(),
+        partDone);
+  }
+
+  /**
+   * Skipped during a move: without its tombstone, a trimmed block could be resurrected by the copy.
+   */
+  @Override
+  public void dropTombstones(long upToVersion) {
+    if (router.move().isEmpty()) {
+      parts.all().forEach(part -> part.dropTombstones(upToVersion));
+    }
+  }
+
+  /** Gives GONE if a shard's disk is missing, since its writes cannot be made durable. */
+  @Override
+  public void sync(Callback done) {
+    parts.onAll(
+        LogReplica::sync,
+        result -> done.done(result == Result.OK && !isComplete() ? Result.GONE : result));
+  }
+
+  @Override
+  public void vouch(Callback done) {
+    parts.onAll(LogReplica::vouchIfChanged, done);
+  }
+
+  // ---- snapshots
+
+  @Override
+  public List<Snapshot> snapshots() {
+    return snapshots;
+  }
+
+  @Override
+  public void keepSnapshots(List<Snapshot> wanted, Callback done) {
+    List<Snapshot> gone = new ArrayList<>(snapshots);
+    gone.removeAll(new HashSet<>(wanted));
+    snapshots = List.copyOf(wanted);
+    parts.onAll((part, partDone) -> part.keepSnapshots(wanted, partDone), done);
+    router.move().ifPresent(move -> move.snapshotsDeleted(gone));
+  }
+
+  @Override
+  public void remakeSnapshots(List<Snapshot> wanted, Callback done) {
+    router.move().ifPresent(move -> move.abort(Result.GONE));
+    snapshots = List.copyOf(wanted);
+    parts.onAll((part, partDone) -> part.remakeSnapshots(wanted, partDone), done);
+  }
+
+  // ---- reads
+
+  @Override
+  public void read(long firstBlock, int count, ReadCallback done) {
+    reads.read(firstBlock, count, LogReplica::read, done);
+  }
+
+  @Override
+  public void read(long firstBlock, int count, IoOwner owner, ReadCallback done) {
+    reads.read(
+        firstBlock,
+        count,
+        (part, first, blocks, then) -> part.read(first, blocks, owner, then),
+        done);
+  }
+
+  @Override
+  public void admit(long block, IoClass ioClass, int bytes, Consumer<Runnable> work) {
+    parts.admit(router.diskOf(block), ioClass, bytes, work);
+  }
+
+  @Override
+  public boolean isBusyWithOthers() {
+    for (LogReplica part : parts.all()) {
+      if (part.isBusyWithOthers()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public long deviceLatencyNanos() {
+    long highest = 0;
+    for (LogReplica part : parts.all()) {
+      highest = Math.max(highest, part.deviceLatencyNanos());
+    }
+    return highest;
+  }
+
+  @Override
+  public long stalledNanos() {
+    return parts.all().stream()
+        .mapToLong(LogReplica::stalledNanos)
+        .reduce(MonitoredDisk.IDLE, Math::max);
+  }
+
+  @Override
+  public void peek(long firstBlock, int count, ReadCallback done) {
+    reads.read(firstBlock, count, LogReplica::peek, done);
+  }
+
+  @Override
+  public void above(long version, TailCallback done) {
+    reads.above(version, done);
+  }
+
+  @Override
+  public long highestVersion() {
+    return reads.highestVersion();
+  }
+
+  @Override
+  public void extentsAbove(long version, long fromExtent, int limit, ExtentsCallback done) {
+    reads.extentsAbove(version, fromExtent, limit, done);
+  }
+
+  @Override
+  public void changes(long version, long fromExtent, BiConsumer<Result, ChangedExtents> done) {
+    reads.changes(version, fromExtent, done);
+  }
+
+  @Override
+  public long blocksNearChanges(long version, long fromExtent) {
+    return parts.all().stream()
+        .mapToLong(part -> part.blocksNearChanges(version, fromExtent))
+        .sum();
+  }
+
+  @Override
+  public void layers(long extent, long sinceVersion, BiConsumer<Result, ExtentLayers> done) {
+    reads.layers(extent, sinceVersion, done);
+  }
+
+  @Override
+  public void positions(long firstBlock, BiConsumer<Result, BlockPositions> done) {
+    reads.positions(firstBlock, done);
+  }
+
+  @Override
+  public BulkBudget bulkBudget() {
+    return parts.all().stream()
+        .map(LogReplica::bulkBudget)
+        .min(Comparator.comparingInt(BulkBudget::cachedExtents))
+        .orElse(BulkBudget.NONE);
+  }
+
+  @Override
+  public List<Long> corruptBlocks() {
+    return reads.corruptBlocks();
+  }
+
+  @Override
+  public OptionalLong damagedExtent() {
+    return reads.damagedExtent();
+  }
+
+  @Override
+  public long mappedBlocks() {
+    long all = reads.mappedBlocks();
+    // The duplicate is an estimate, and a replica with no blocks counts as never written.
+    return Math.max(Math.min(1, all), all - duplicate().mappedBlocks());
+  }
+
+  @Override
+  public long snapshotStoredBytes() {
+    long all = parts.all().stream().mapToLong(LogReplica::snapshotStoredBytes).sum();
+    return Math.max(0, all - duplicate().snapshotBytes());
+  }
+
+  @Override
+  public long snapshotBlocks() {
+    long all = parts.all().stream().mapToLong(LogReplica::snapshotBlocks).sum();
+    return Math.max(0, all - duplicate().snapshotBlocks());
+  }
+
+  @Override
+  public long storedBytes() {
+    return Math.max(0, reads.storedBytes() - duplicate().storedBytes());
+  }
+
+  @Override
+  public Map<Integer, Long> reclaimableBytes() {
+    List<Map<Integer, Long>> ofParts =
+        parts.all().stream().map(LogReplica::reclaimableBytes).toList();
+    Map<Integer, Long> total = new TreeMap<>();
+    ofParts.forEach(part -> part.forEach((number, bytes) -> total.merge(number, bytes, Long::sum)));
+    ofParts.forEach(part -> total.keySet().retainAll(part.keySet()));
+    return total;
+  }
+}

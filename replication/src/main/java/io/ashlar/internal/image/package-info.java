@@ -1,2 +1,0 @@
-/** Recognizes what a disk image holds, for the command line and the controller. Unsupported API. */
-package io.ashlar.internal.image;

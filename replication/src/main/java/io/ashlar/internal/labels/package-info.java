@@ -1,4 +1,0 @@
-/**
- * The labels and annotations of Kubernetes nodes and claims that the daemons and the CLI interpret.
- */
-package io.ashlar.internal.labels;

@@ -1,2 +1,0 @@
-/** The memory figures that the daemon, the controller and the preflight check share. */
-package io.ashlar.internal.memory;

@@ -1,2 +1,0 @@
-/** The partition table of a pool disk. */
-package io.ashlar.internal.partition;

@@ -1,2 +1,0 @@
-/** How block devices are stacked, for the node daemon and for preflight. */
-package io.ashlar.internal.sysfs;

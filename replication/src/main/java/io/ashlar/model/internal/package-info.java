@@ -1,2 +1,0 @@
-/** Values that the daemons share, and that are no supported interface. */
-package io.ashlar.model.internal;

@@ -1,2 +1,0 @@
-/** Forwarding between the nodes of a multi-attached volume. */
-package io.ashlar.runtime.internal;

@@ -1,2 +1,0 @@
-/** Encryption that is not part of the released Java API. */
-package io.ashlar.seal.internal;

@@ -1,2 +1,0 @@
-/** Defragmentation of scattered data. */
-package io.ashlar.store.gc.internal;

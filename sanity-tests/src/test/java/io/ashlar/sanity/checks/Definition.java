@@ -1,0 +1,98 @@
+package io.ashlar.sanity.checks;
+
+import io.ashlar.sanity.checks.Check.Need;
+import io.ashlar.sanity.checks.Check.Sharing;
+import io.ashlar.sanity.checks.Check.Tier;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A declared check.
+ *
+ * @param source the file that declares it, relative to the checkout
+ * @param runs its annotations
+ */
+record Definition(Path source, List<Check> runs) {
+  /** How much work a check does. Scripts see it in {@code ASHLAR_COUNTS}. */
+  enum Counts {
+    SHORT,
+    SMALL,
+    FULL;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  static String names(Collection<Definition> checks) {
+    return checks.stream().map(Definition::name).collect(Collectors.joining(" "));
+  }
+
+  String name() {
+    return runs.getFirst().name();
+  }
+
+  String shortName() {
+    return name().replaceFirst("^[0-9]+-", "");
+  }
+
+  boolean isIn(Tier... tiers) {
+    return List.of(tiers).contains(runs.getFirst().tier());
+  }
+
+  boolean shares(Sharing what) {
+    return runs.getFirst().sharing() == what;
+  }
+
+  boolean needs(Need need) {
+    return List.of(runs.getFirst().needs()).contains(need);
+  }
+
+  boolean startsDaemons() {
+    return !needs(Need.SOURCES) && !needs(Need.CLASSES);
+  }
+
+  boolean needsPrivileges() {
+    return startsDaemons() && !needs(Need.LOOPBACK);
+  }
+
+  String tools() {
+    return runs.getFirst().tools();
+  }
+
+  List<ProductFeature> covers() {
+    return List.of(runs.getFirst().covers());
+  }
+
+  List<Pattern> paths() {
+    return Stream.of(runs.getFirst().paths()).map(Pattern::compile).toList();
+  }
+
+  boolean isScript() {
+    return className().equals("Scripts");
+  }
+
+  String script() {
+    return "sanity-tests/checks/" + name();
+  }
+
+  /** The selectors of a run, for {@code deploy/dev/lib/scenario}. */
+  List<String> tests(Check run) {
+    if (run.tests().length == 0) {
+      return List.of(className());
+    }
+    return Stream.of(run.tests())
+        .map(test -> test.startsWith("#") ? className() + test : test)
+        .toList();
+  }
+
+  private String className() {
+    return source.getFileName().toString().replace(".java", "");
+  }
+}

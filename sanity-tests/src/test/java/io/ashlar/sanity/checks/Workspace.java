@@ -1,0 +1,50 @@
+package io.ashlar.sanity.checks;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The checkout, environment and output of one run. */
+record Workspace(Path top, Map<String, String> environment, PrintStream out, PrintStream err) {
+  /** The standard output of a command. */
+  record Result(boolean succeeded, String output) {}
+
+  /** An empty variable counts as unset. */
+  String variable(String name, String fallback) {
+    return isSet(name) ? environment.get(name) : fallback;
+  }
+
+  boolean isSet(String name) {
+    return !environment.getOrDefault(name, "").isEmpty();
+  }
+
+  ProcessBuilder process(String... command) {
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(top.toFile())
+            .redirectInput(Path.of("/dev/null").toFile());
+    builder.environment().clear();
+    builder.environment().putAll(environment);
+    return builder;
+  }
+
+  Result query(String script) throws IOException, InterruptedException {
+    return output(process("bash", "-c", script));
+  }
+
+  /** Fails, without an exception, if git is not installed. */
+  Result git(String... arguments) throws IOException, InterruptedException {
+    ProcessBuilder git = process("env", "git");
+    git.command().addAll(List.of(arguments));
+    return output(git);
+  }
+
+  private static Result output(ProcessBuilder command) throws IOException, InterruptedException {
+    Process process = command.redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return new Result(process.waitFor() == 0, output.strip());
+  }
+}
