@@ -1003,26 +1003,6 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
 ---
-# Source: ashlar/templates/drain-guard.yaml
-# The controller gives each guard a budget of its own. This one covers the guards of 0.2.0 until an upgrade has replaced
-# them. The percentage is rounded up, and AKS refuses to upgrade a cluster that has a budget of maxUnavailable: 0.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: ashlar-drain-guard
-  namespace: ashlar
-  labels:
-    app.kubernetes.io/name: ashlar
-    app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.9.0
-    ashlar.io/supported-feature-level: "9"
-spec:
-  minAvailable: 99%
-  selector:
-    matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: drain-guard}
-    matchExpressions:
-      - {key: ashlar.io/drain-budget, operator: DoesNotExist}
----
 # Source: ashlar/templates/bench.yaml
 # For the Job of "kubectl ashlar bench", which runs as user 0. It has no rights in the API.
 apiVersion: v1

@@ -178,6 +178,7 @@ monitoring:
     namespace: ""
 maxFeatureLevel: 0
 featureLevelSoak: 1h
+upgradeFromLevel: 0
 protectRecords: true
 controllerPolicy:
   enabled: true

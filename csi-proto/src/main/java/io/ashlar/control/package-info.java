@@ -1,2 +1,5 @@
-/** How controllers and nodes find each other, and what they say, in the model's words. */
+/**
+ * Resolves controllers, and maps the messages of the control protocol to the model. It may use no
+ * other package of its module.
+ */
 package io.ashlar.control;

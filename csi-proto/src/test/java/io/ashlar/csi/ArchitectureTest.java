@@ -31,17 +31,9 @@ final class ArchitectureTest {
   void csiProtoKnowsNothingOfStorage() {
     neverKnows(
         "io.ashlar.[csi|control|pluginregistration|grpc|http]..",
-        "io.ashlar.controller..",
-        "io.ashlar.node..",
         "io.ashlar.env..",
         "io.ashlar.block..",
-        "io.ashlar.wire..",
-        "io.ashlar.protocol..",
-        "io.ashlar.store..",
-        "io.ashlar.disk..",
-        "io.ashlar.net..",
-        "io.ashlar.sys..",
-        "io.ashlar.runtime..");
+        "io.ashlar.sys..");
   }
 
   @Test

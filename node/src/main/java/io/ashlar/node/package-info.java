@@ -1,5 +1,5 @@
 /**
- * The node daemon: wiring of the data loop, the store, the replication server, coordinators,
- * front-ends, CSI Node and the agent that speaks with the controller.
+ * Reads the node daemon's configuration, and wires its data plane, agent and CSI service. It may
+ * use {@code node.warmup} and the packages below that.
  */
 package io.ashlar.node;

@@ -1,27 +1,18 @@
 package io.ashlar.node;
 
-import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** Directions inside the node (docs/ARCHITECTURE.md). */
+/** What the packages of the node may use, beyond the order in packages.txt. */
 final class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.ashlar.node");
-
-  private static final DescribedPredicate<JavaClass> DEPRECATED =
-      DescribedPredicate.describe(
-          "are deprecated node classes",
-          it -> it.getName().startsWith("io.ashlar.node.") && it.isAnnotatedWith(Deprecated.class));
 
   private static void neverKnows(String inside, String... outside) {
     noClasses()
@@ -31,34 +22,6 @@ final class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(outside)
         .check(CLASSES);
-  }
-
-  /** Released signatures tie the deprecated delegates to their packages. */
-  @Test
-  void packagesAreFreeOfCycles() {
-    // Once for single packages, and once with subpackages counted as their parent.
-    for (String packages : new String[] {"io.ashlar.(**)", "io.ashlar.node.(*).."}) {
-      slices()
-          .matching(packages)
-          .should()
-          .beFreeOfCycles()
-          .ignoreDependency(DEPRECATED, alwaysTrue())
-          .check(CLASSES);
-    }
-  }
-
-  @Test
-  void productionCodeUsesNoDeprecatedDelegate() {
-    noClasses()
-        .that(DescribedPredicate.not(DEPRECATED))
-        .should()
-        .dependOnClassesThat(DEPRECATED)
-        .check(CLASSES);
-  }
-
-  @Test
-  void theNodeKnowsTheControllerByItsMessagesOnly() {
-    neverKnows("..", "io.ashlar.controller..");
   }
 
   @Test
@@ -72,10 +35,10 @@ final class ArchitectureTest {
         "io.ashlar.control..",
         "io.ashlar.csi..",
         "io.ashlar.node.agent..",
-        "io.ashlar.node.internal.rpc..",
+        "io.ashlar.node.rpc..",
         "io.ashlar.node.attach..",
         "io.ashlar.node.csi..",
-        "io.ashlar.node.http..",
+        "io.ashlar.node.metrics..",
         "io.grpc..");
   }
 
@@ -87,12 +50,7 @@ final class ArchitectureTest {
 
   @Test
   void theHolderKnowsNothingOfDevices() {
-    neverKnows(
-        ".frontend.fuse.holder..",
-        "io.ashlar.block..",
-        "io.ashlar.store..",
-        "io.netty..",
-        "io.grpc..");
+    neverKnows(".holder..", "io.ashlar.block..", "io.ashlar.store..", "io.netty..", "io.grpc..");
   }
 
   @Test
@@ -105,7 +63,7 @@ final class ArchitectureTest {
         "io.ashlar.net..",
         "io.ashlar.wire..",
         "io.ashlar.node.agent..",
-        "io.ashlar.node.internal.rpc..",
+        "io.ashlar.node.rpc..",
         "io.ashlar.node.frontend..");
   }
 
@@ -123,7 +81,7 @@ final class ArchitectureTest {
 
   @Test
   void metricsAreAskedAndAskNobody() {
-    neverKnows(".http..", "io.ashlar.node.attach..", "io.ashlar.node.csi..", "io.grpc..");
+    neverKnows(".metrics..", "io.ashlar.node.attach..", "io.ashlar.node.csi..", "io.grpc..");
   }
 
   @Test
@@ -137,7 +95,7 @@ final class ArchitectureTest {
         "io.ashlar.wire..",
         "io.ashlar.control..",
         "io.ashlar.node.agent..",
-        "io.ashlar.node.internal.rpc..",
+        "io.ashlar.node.rpc..",
         "io.ashlar.node.attach..",
         "io.ashlar.node.csi..",
         "io.ashlar.node.frontend..");

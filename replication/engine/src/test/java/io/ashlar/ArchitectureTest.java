@@ -2,60 +2,34 @@ package io.ashlar;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Which package may know which, and that nothing nondeterministic gets into the core. */
+/** Keeps the core deterministic. packages.txt orders the packages. */
 @AnalyzeClasses(packages = "io.ashlar", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
+
   @ArchTest
-  static final ArchRule direction =
-      layeredArchitecture()
-          .consideringOnlyDependenciesInLayers()
-          .layer("model")
-          .definedBy("io.ashlar.model..")
-          .layer("env")
-          .definedBy("io.ashlar.env..")
-          .layer("block")
-          .definedBy("io.ashlar.block..")
-          .layer("seal")
-          .definedBy("io.ashlar.seal..")
-          .layer("wire")
-          .definedBy("io.ashlar.wire..")
-          .layer("store")
-          .definedBy("io.ashlar.store..")
-          .layer("protocol")
-          .definedBy("io.ashlar.protocol..")
-          .layer("sys")
-          .definedBy("io.ashlar.sys..")
-          .layer("disk")
-          .definedBy("io.ashlar.disk..")
-          .layer("net")
-          .definedBy("io.ashlar.net..")
-          .layer("runtime")
-          .definedBy("io.ashlar.runtime..")
-          .whereLayer("runtime")
-          .mayNotBeAccessedByAnyLayer()
-          .whereLayer("net")
-          .mayOnlyBeAccessedByLayers("runtime")
-          .whereLayer("disk")
-          .mayOnlyBeAccessedByLayers("runtime")
-          .whereLayer("sys")
-          .mayOnlyBeAccessedByLayers("disk", "net")
-          .whereLayer("protocol")
-          .mayOnlyBeAccessedByLayers("runtime")
-          .whereLayer("store")
-          .mayOnlyBeAccessedByLayers("protocol", "disk", "runtime")
-          .whereLayer("wire")
-          .mayOnlyBeAccessedByLayers("protocol", "net", "runtime")
-          .whereLayer("seal")
-          .mayOnlyBeAccessedByLayers("protocol", "runtime")
-          .whereLayer("block")
-          .mayOnlyBeAccessedByLayers("seal", "wire", "store", "protocol", "net", "disk", "runtime");
+  static final ArchRule storesAndLinksSeeOnlyEncodedBlocks =
+      noClasses()
+          .that()
+          .resideInAPackage("io.ashlar.[store|disk|wire|net]..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.ashlar.codec..");
+
+  @ArchTest
+  static final ArchRule theProtocolIsUsedThroughItsMachines =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.ashlar.protocol..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(
+              "io.ashlar.protocol.[membership|resync|comparison|snapshot|io|state|peer|replica]");
 
   @ArchTest
   static final ArchRule theCoreIsPure =
@@ -65,7 +39,7 @@ final class ArchitectureTest {
               "io.ashlar.model..",
               "io.ashlar.env..",
               "io.ashlar.block..",
-              "io.ashlar.seal..",
+              "io.ashlar.codec..",
               "io.ashlar.wire..",
               "io.ashlar.protocol..",
               "io.ashlar.store..")
@@ -86,7 +60,7 @@ final class ArchitectureTest {
           .resideInAnyPackage(
               "io.ashlar.model..",
               "io.ashlar.block..",
-              "io.ashlar.seal..",
+              "io.ashlar.codec..",
               "io.ashlar.wire..",
               "io.ashlar.protocol..",
               "io.ashlar.store..",
@@ -124,14 +98,14 @@ final class ArchitectureTest {
           .resideInAnyPackage("io.ashlar.guard..", "java..", "org.slf4j..");
 
   @ArchTest
-  static final ArchRule sealKnowsBlocksAndItsLibrariesOnly =
+  static final ArchRule codecKnowsBlocksAndItsLibrariesOnly =
       classes()
           .that()
-          .resideInAPackage("io.ashlar.seal..")
+          .resideInAPackage("io.ashlar.codec..")
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
-              "io.ashlar.seal..",
+              "io.ashlar.codec..",
               "io.ashlar.block..",
               "io.ashlar.model..",
               "java..",

@@ -1,5 +1,5 @@
 /**
- * {@code ashlar} and {@code kubectl ashlar}: the operators' command line, a client of the
- * controller's JSON API. Only the entry point is public.
+ * Starts {@code ashlar} and {@code kubectl ashlar}, the command-line client of the JSON API. It may
+ * use {@code cli.command.backup} and the packages below that.
  */
 package io.ashlar.cli;

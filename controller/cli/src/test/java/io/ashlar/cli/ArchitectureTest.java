@@ -1,7 +1,6 @@
 package io.ashlar.cli;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -11,12 +10,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** The layers of the command line, and its distance from the daemons. */
+/** What the command line may use, beyond the order in packages.txt. */
 final class ArchitectureTest {
-  private static final String INTERNAL = "io.ashlar.cli.internal";
-  private static final String BINDING = INTERNAL + ".client.binding.";
+  private static final String ROOT = "io.ashlar.cli";
+  private static final String BINDING = ROOT + ".client.binding.";
   private static final String[] COMMANDS_AND_VIEWS = {
-    "io.ashlar.cli", INTERNAL + ".command..", INTERNAL + ".view.."
+    "io.ashlar.cli", ROOT + ".command..", ROOT + ".view.."
   };
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
@@ -39,80 +38,13 @@ final class ArchitectureTest {
                         && !type.getPackageName().startsWith("io.ashlar.cli")
                         && !type.getName()
                             .matches(
-                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|backup.internal.SecretFile|sys.FileDescriptorIo|internal.(image|labels|memory|network|sysfs|text).*)")))
-        .check(CLASSES);
-  }
-
-  @Test
-  void eachLayerUsesOnlyThoseBelowIt() {
-    layeredArchitecture()
-        .consideringOnlyDependenciesInLayers()
-        .ensureAllClassesAreContainedInArchitecture()
-        .layer("main")
-        .definedBy("io.ashlar.cli")
-        .layer("command")
-        .definedBy(INTERNAL + ".command..")
-        .layer("preflight")
-        .definedBy(INTERNAL + ".preflight")
-        .layer("bundle")
-        .definedBy(INTERNAL + ".bundle")
-        .layer("kit")
-        .definedBy(INTERNAL + ".kit")
-        .layer("migrate")
-        .definedBy(INTERNAL + ".migrate")
-        .layer("claim")
-        .definedBy(INTERNAL + ".claim")
-        .layer("bench")
-        .definedBy(INTERNAL + ".bench")
-        .layer("copy")
-        .definedBy(INTERNAL + ".copy")
-        .layer("convert")
-        .definedBy(INTERNAL + ".convert")
-        .layer("view")
-        .definedBy(INTERNAL + ".view")
-        .layer("transport")
-        .definedBy(INTERNAL + ".client")
-        .layer("generated")
-        .definedBy(INTERNAL + ".client.generated")
-        .layer("binding")
-        .definedBy(INTERNAL + ".client.binding")
-        .layer("base")
-        .definedBy(INTERNAL)
-        .whereLayer("main")
-        .mayNotBeAccessedByAnyLayer()
-        .whereLayer("command")
-        .mayOnlyBeAccessedByLayers("main")
-        .whereLayer("preflight")
-        .mayOnlyBeAccessedByLayers("command")
-        .whereLayer("bundle")
-        .mayOnlyBeAccessedByLayers("command")
-        .whereLayer("kit")
-        .mayOnlyBeAccessedByLayers("command")
-        .whereLayer("migrate")
-        .mayOnlyBeAccessedByLayers("command")
-        .whereLayer("claim")
-        .mayOnlyBeAccessedByLayers("command", "bench", "migrate")
-        .whereLayer("bench")
-        .mayOnlyBeAccessedByLayers("command")
-        .whereLayer("copy")
-        .mayOnlyBeAccessedByLayers("command")
-        .whereLayer("convert")
-        .mayOnlyBeAccessedByLayers("command")
-        .whereLayer("view")
-        .mayOnlyBeAccessedByLayers("command", "preflight", "copy")
-        .whereLayer("transport")
-        .mayOnlyBeAccessedByLayers(
-            "command", "kit", "bench", "preflight", "bundle", "migrate", "claim")
-        .whereLayer("generated")
-        .mayOnlyBeAccessedByLayers("command", "kit", "bundle", "view", "transport")
-        .whereLayer("base")
-        .mayNotAccessAnyLayer()
+                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|backup.SecretFile|sys.FileDescriptorIo|(image|labels|memory|network|sysfs|text).*)")))
         .check(CLASSES);
   }
 
   @Test
   void theNounsAreIndependent() {
-    slices().matching(INTERNAL + ".command.(*)").should().notDependOnEachOther().check(CLASSES);
+    slices().matching(ROOT + ".command.(*)").should().notDependOnEachOther().check(CLASSES);
   }
 
   @Test
@@ -142,10 +74,10 @@ final class ArchitectureTest {
   private static boolean isUntyped(JavaAccess<?> access) {
     String owner = access.getTargetOwner().getName();
     String member = access.getName();
-    return (owner.startsWith(INTERNAL + ".client.") && member.equals("json"))
+    return (owner.startsWith(ROOT + ".client.") && member.equals("json"))
         || owner.equals(BINDING + "Fields")
         || (owner.equals(BINDING + "Call") && member.equals("<init>"))
-        || (owner.equals(INTERNAL + ".client.Connection") && member.equals("send"))
+        || (owner.equals(ROOT + ".client.Connection") && member.equals("send"))
         || (owner.equals(BINDING + "Document")
             && member.equals("fields")
             && !access.getOriginOwner().getSimpleName().equals("FieldsView"));

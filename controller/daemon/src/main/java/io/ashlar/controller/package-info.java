@@ -1,6 +1,5 @@
 /**
- * The controller process: {@link io.ashlar.controller.ControllerMain} reads the configuration,
- * {@link io.ashlar.controller.Controller} wires the parts. Packages below: csi, nodes and http at
- * the edges, reconcile and failover at work, placement and state pure, store underneath.
+ * Reads the controller's configuration, wires its parts and puts them behind sockets. It may use
+ * {@code controller.csi} and the packages below that.
  */
 package io.ashlar.controller;

@@ -21,7 +21,7 @@ public final class AdviceMapping {
         .build();
   }
 
-  /** Empty below feature level 5. */
+  /** Empty if the controller has no advice. */
   public static Optional<PeerAdvice> advice(VolumeView view) {
     return Optional.of(view)
         .filter(VolumeView::hasAdvice)

@@ -26,7 +26,7 @@ public final class LinkMapping {
         .build();
   }
 
-  /** By peer, also from a node below feature level 5. */
+  /** By peer. */
   public static Map<NodeId, LinkQuality> links(NetworkReport report) {
     Map<NodeId, LinkQuality> links = new HashMap<>();
     report.getUnreachablePeersList().stream()

@@ -1,2 +1,4 @@
-/** The messages about links between nodes, as values. */
+/**
+ * The messages about links between nodes, as values. It may use only {@code control} of its module.
+ */
 package io.ashlar.control.network;

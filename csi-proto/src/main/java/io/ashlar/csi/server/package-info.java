@@ -1,6 +1,7 @@
 /**
- * What both CSI sides share: the Unix socket's life cycle, the identity service, and an interceptor
- * that times calls and turns every failure into a status with a text. Handlers run on virtual
- * threads and may block; event loops never do. Depends on gRPC and Netty only.
+ * Provides what both CSI plugins share: the Unix socket, the Identity service and the call
+ * interceptor. It may use no other package of its module.
+ *
+ * <p>Handlers run on virtual threads and may block.
  */
 package io.ashlar.csi.server;

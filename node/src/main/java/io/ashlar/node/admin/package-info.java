@@ -1,2 +1,5 @@
-/** What operators on this machine may ask of the node, on a Unix socket of its own. */
+/**
+ * Serves the local administration API on a Unix socket. It may use {@code node.pool} and the
+ * packages below that.
+ */
 package io.ashlar.node.admin;

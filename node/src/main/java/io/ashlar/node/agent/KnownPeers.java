@@ -12,7 +12,7 @@ import java.util.TreeMap;
 final class KnownPeers {
   private final Map<String, NodeAddress> peers = new TreeMap<>();
 
-  /** Empty before the first response, and with a controller up to 0.2.0. */
+  /** Empty before the first response. */
   private OptionalLong version = OptionalLong.empty();
 
   void addVersionTo(HeartbeatRequest.Builder request) {

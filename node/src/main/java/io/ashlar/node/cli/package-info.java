@@ -1,2 +1,5 @@
-/** Tools for operators that need no running daemon. */
+/**
+ * Tools for operators that need no running daemon. It may use {@code node.mount} and the packages
+ * below that.
+ */
 package io.ashlar.node.cli;

@@ -1,8 +1,8 @@
 /**
- * CSI Node: stage, publish, and back; statistics, expansion, health. The mount table, the volume's
- * record and a small stage record say what there is.
+ * Implements the CSI Node service: staging, publishing, statistics and expansion. It may use {@code
+ * node.backup} and the packages below that.
  *
- * <p>Handlers run on gRPC's virtual threads and only wait; the work runs on platform threads, one
- * operation of a volume after the other, and goes on when the caller has given up.
+ * <p>Handlers run on virtual threads and only wait. A volume's operations run one at a time on
+ * platform threads, and continue after the caller has given up.
  */
 package io.ashlar.node.csi;

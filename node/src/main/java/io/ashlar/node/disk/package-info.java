@@ -1,5 +1,5 @@
 /**
- * Block device discovery, and the files that record which disks the node uses. Independent of the
- * store.
+ * Discovers block devices, and records which disks the node uses. It may use no other package of
+ * its module.
  */
 package io.ashlar.node.disk;

@@ -1,6 +1,5 @@
 /**
- * The device holder: a tiny process that keeps FUSE descriptors while the node daemon restarts, and
- * the daemon's side of the conversation. No other package of ours is needed in the holder but
- * {@code io.ashlar.sys}, the volume id and the bounded log.
+ * Keeps FUSE descriptors open in a small process of its own while the node daemon restarts. It may
+ * use no other package of its module.
  */
 package io.ashlar.node.holder;

@@ -1,5 +1,2 @@
-/**
- * The kubelet on this node is told where CSI is served: pluginregistration.v1 on a socket in the
- * folder that it watches. Knows sockets only, nothing of volumes.
- */
+/** Registers the CSI plugin with the kubelet. It may use no other package of its module. */
 package io.ashlar.node.kubelet;

@@ -1,2 +1,2 @@
-/** The metrics of the node daemon. */
+/** The metrics of the node daemon. It may use no other package of its module. */
 package io.ashlar.node.metrics;

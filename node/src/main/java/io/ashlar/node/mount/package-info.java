@@ -1,7 +1,8 @@
 /**
- * Mounts and file systems, by the system's own tools in child processes: the daemon itself never
- * touches what it serves. A child that hangs is left behind at its time limit, the daemon is not.
+ * Formats, checks and mounts file systems with the system's tools. It may use no other package of
+ * its module.
  *
- * <p>Everything blocks; call from platform or virtual threads, never from a loop.
+ * <p>The tools run in child processes with a time limit, so the daemon never touches what it
+ * serves. Calls block, so they must not run on a data loop.
  */
 package io.ashlar.node.mount;

@@ -1,7 +1,5 @@
 /**
- * What the start that is recorded into an AOT cache has nothing of (deploy/record): a log with a
- * tail, controllers, and a volume to open. A small node goes through that a few times, on a scratch
- * disk, before the recorded daemon starts, so that the cache knows this code as one that has run.
- * Not used in any other start.
+ * Exercises a small node on a scratch disk, so that the AOT cache records the code of a real start.
+ * It may use {@code node.attach} and the packages below that.
  */
 package io.ashlar.node.warmup;

@@ -77,13 +77,12 @@ final class NodeStatusTest {
     problems.dataLost(VOLUME, "lost");
     now = now.plusMinutes(1);
     problems.outOfSpace(VOLUME, "full");
-    now = now.plusMinutes(1);
     assertThat(reported())
         .map(VolumeProblem::getKind)
         .containsExactly(Kind.DATA_LOST, Kind.OUT_OF_SPACE);
     now = now.plusMinutes(1);
-    assertThat(reported()).map(VolumeProblem::getKind).containsExactly(Kind.DATA_LOST);
-    now = now.plusMinutes(15);
+    assertThat(reported()).map(VolumeProblem::getKind).containsExactly(Kind.OUT_OF_SPACE);
+    now = now.plusMinutes(1);
     assertThat(reported()).isEmpty();
   }
 

@@ -70,7 +70,7 @@ final class HostSpaceTest {
         .noneMatch(it -> it.contains("evicts pods"))
         .first()
         .asString()
-        .startsWith("365 MiB of the disk's 1.0 GiB can hold data");
+        .startsWith("365 MiB of the disk's 1 GiB can hold data");
     assertThat(new NewDiskNotes(host(8, KUBELET)).apply(added).getNotes(1))
         .contains("only 8%", "evicts pods");
   }

@@ -71,12 +71,12 @@ final class PeerProbesTest {
     down.add("a:1");
     assertThat(rounds(LinkHistory.FAILURES_TO_REPORT - 1, nodes).getUnreachablePeersList())
         .isEmpty();
-    assertThat(rounds(1, nodes))
+    assertThat(rounds(1, nodes).toBuilder().clearLinks().build())
         .isEqualTo(
             NetworkReport.newBuilder().addUnreachablePeers("a").setReachesPeer(true).build());
 
     down.add("b:1");
-    assertThat(rounds(9, nodes))
+    assertThat(rounds(9, nodes).toBuilder().clearLinks().build())
         .isEqualTo(
             NetworkReport.newBuilder().addUnreachablePeers("a").addUnreachablePeers("b").build());
 

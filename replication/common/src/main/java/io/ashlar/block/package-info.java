@@ -1,5 +1,5 @@
 /**
- * What a front-end sees of a volume: a {@link io.ashlar.block.BlockDevice} that takes requests, and
- * the leased buffers that carry the bytes through the whole engine.
+ * Defines the {@link io.ashlar.block.BlockDevice} that front-ends see, and the leased buffers that
+ * carry its bytes. It may use only {@code model} of its module.
  */
 package io.ashlar.block;

@@ -1,2 +1,5 @@
-/** Encryption that is not part of the released Java API. */
+/**
+ * Compresses, encrypts and checksums blocks, and decodes them again. It may use {@code block} and
+ * the packages below that.
+ */
 package io.ashlar.codec;

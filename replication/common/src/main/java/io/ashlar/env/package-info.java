@@ -1,6 +1,7 @@
 /**
- * Ports through which everything nondeterministic enters: time, timers, randomness, disks and
- * links. Production implements them in {@code io.ashlar.disk} and {@code io.ashlar.net}, the
- * simulator in its own package. Every callback runs on the loop thread of the caller.
+ * Defines the ports through which time, timers, randomness, disks and links enter the engine. It
+ * may use only {@code model} of its module.
+ *
+ * <p>Every callback runs on the loop thread of its caller.
  */
 package io.ashlar.env;

@@ -1,5 +1,5 @@
 /**
- * Overload protection for every listener: rate-limited logging, and a bound on connections awaiting
- * a handshake. Independent of any protocol or network library, and thread-safe.
+ * Protects listeners from overload, with rate-limited logging and a bound on pending handshakes. It
+ * may use no other package of its module.
  */
 package io.ashlar.guard;

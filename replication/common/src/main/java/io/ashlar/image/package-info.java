@@ -1,2 +1,5 @@
-/** Recognizes what a disk image holds, for the command line and the controller. Unsupported API. */
+/**
+ * Recognizes the format and the content of a disk image. It may use only {@code model} of its
+ * module.
+ */
 package io.ashlar.image;

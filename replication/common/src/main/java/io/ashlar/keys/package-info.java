@@ -1,6 +1,7 @@
 /**
- * Data keys of volumes while they are not in use: wrapped, by a key that is in a Kubernetes Secret,
- * in a file, or in a key management service. Controllers make them, nodes unwrap them. Everything
- * here may wait for a service: not for loops.
+ * Wraps and unwraps data keys with a key from a Secret, a file or a key management service. It may
+ * use {@code tls} and the packages below that.
+ *
+ * <p>Calls may block, so they must not run on a data loop.
  */
 package io.ashlar.keys;

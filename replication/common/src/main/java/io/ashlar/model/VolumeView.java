@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param revision of the whole record; a compare-and-set expects it
  * @param replicas copies besides the first
- * @param advice empty below feature level 5
+ * @param advice empty if the controller has none
  */
 public record VolumeView(
     VolumeId volume,

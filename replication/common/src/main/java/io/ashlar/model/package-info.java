@@ -1,5 +1,5 @@
 /**
- * The words of the product as values: identifiers, versions, the volume's record. Pure, immutable,
- * no threads, no I/O; everything else may depend on it and it depends on nothing.
+ * Defines identifiers, versions and the membership record as immutable values, with their pure
+ * rules. It may use no other package of its module.
  */
 package io.ashlar.model;

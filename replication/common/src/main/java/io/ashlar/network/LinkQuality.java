@@ -20,7 +20,7 @@ public record LinkQuality(
     boolean dropsLargeFrames) {
   public static final int OUTAGES_MAX = 16;
 
-  /** All that a node reports below feature level 5. */
+  /** A link that is only known to be down. */
   public static final LinkQuality DOWN = new LinkQuality(false, 0, 0, List.of(), 0, false);
 
   private static final double LOSSY = 0.01;

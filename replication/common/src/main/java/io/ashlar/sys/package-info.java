@@ -1,6 +1,7 @@
 /**
- * System calls through JNA, one method per call: errno is taken at once, EINTR and short transfers
- * are handled here and nowhere else. Blocking; callers decide on which thread. No state, so any
- * thread may call.
+ * Makes system calls through JNA, and handles errno, EINTR and short transfers. It may use no other
+ * package of its module.
+ *
+ * <p>Calls block, and any thread may make them.
  */
 package io.ashlar.sys;

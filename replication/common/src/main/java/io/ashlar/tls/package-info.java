@@ -1,5 +1,5 @@
 /**
- * Mutual TLS between daemons: who this process is, whom it believes, and contexts for connections
- * that take a renewed identity over without a restart. Knows nothing of what is said over them.
+ * Provides mutual TLS between daemons, and renews identities without a restart. It may use {@code
+ * text} and the packages below that.
  */
 package io.ashlar.tls;

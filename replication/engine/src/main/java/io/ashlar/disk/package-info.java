@@ -1,6 +1,5 @@
 /**
- * Data disks on real files and devices: {@link io.ashlar.disk.FileDisk} moves bytes on a few
- * threads of its own and hands completions to the loop. Depends on {@code env}, {@code store} and
- * {@code sys}.
+ * Implements data disks on files and devices, with I/O threads that hand completions to the loop.
+ * It may use {@code partition} and the packages below that.
  */
 package io.ashlar.disk;

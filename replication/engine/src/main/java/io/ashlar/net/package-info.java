@@ -1,6 +1,5 @@
 /**
- * Links over TCP with Netty: frames of {@code io.ashlar.wire}, one connection a link. Everything
- * runs on the node's one data loop, so that a message goes from the socket to the machine without a
- * thread hop.
+ * Implements links over TCP with Netty, on the data loop of their volume. It may use {@code wire}
+ * and the packages below that.
  */
 package io.ashlar.net;

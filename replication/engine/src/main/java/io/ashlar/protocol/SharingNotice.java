@@ -11,9 +11,7 @@ public final class SharingNotice {
    */
   public static final long SHARED_AT_RENEWAL = -1;
 
-  /**
-   * From feature level 8, for a write or a sync: the bits from {@link #WAIT_SHIFT} on hold a wait.
-   */
+  /** For a write or a sync: the bits from {@link #WAIT_SHIFT} on hold a wait. */
   private static final long MEASURED = 2;
 
   private static final int WAIT_SHIFT = 8;

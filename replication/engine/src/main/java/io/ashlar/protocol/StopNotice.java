@@ -4,7 +4,7 @@ import io.ashlar.wire.Message.Refused;
 
 /**
  * A replica's last message on a connection when its daemon stops in order. It responds to no
- * request, so releases up to 0.6.0 ignore it.
+ * request.
  */
 public final class StopNotice {
   public static final Refused MESSAGE = new Refused(0, "the node stops");

@@ -2,7 +2,7 @@ package io.ashlar.protocol;
 
 /** The values of {@code detail} in the response to SYNC. */
 public final class SyncCoverage {
-  /** The writes that the replica had acknowledged. Releases up to 0.2.0 never say more. */
+  /** The writes that the replica had acknowledged. */
   public static final long ACKNOWLEDGED_WRITES = 0;
 
   /** Also every write that preceded the SYNC on its connection. */

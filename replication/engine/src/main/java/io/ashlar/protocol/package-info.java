@@ -1,12 +1,7 @@
 /**
- * The replication protocol, as two deterministic state machines: {@link
- * io.ashlar.protocol.CoordinatorMachine} and {@link io.ashlar.protocol.ReplicaMachine}. They own no
- * clock, socket or thread. They run on the data loop and act through effects interfaces, which
- * production and the simulator both implement.
+ * Defines the types that the coordinator's and the replica's side of the replication protocol
+ * share. It may use {@code wire} and the packages below that.
  *
- * <p>The subpackages are internal. Each may use only those after it: {@code membership}, {@code
- * resync}, {@code snapshot}, {@code io}, {@code state}, {@code peer}. {@code replica} is
- * independent of them. Comments cite invariants by number (I3); docs/internals/invariants.md
- * defines them.
+ * <p>Comments cite invariants by number (I3), which docs/internals/invariants.md defines.
  */
 package io.ashlar.protocol;

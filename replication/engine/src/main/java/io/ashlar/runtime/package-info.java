@@ -1,6 +1,5 @@
 /**
- * Puts machines, stores and links of a node together and executes the machines' effects, on one
- * event loop a node. Production and the simulator use the same classes; they differ in the ports
- * they are given.
+ * Connects a node's state machines, stores and links, in production and in the simulator. It may
+ * use {@code protocol.machine} and the packages below that.
  */
 package io.ashlar.runtime;

@@ -298,7 +298,7 @@ public interface ReplicaStore {
 
   /** Reads an extent's index, for the volume and the snapshots from this version on. */
   default void layers(long extent, long sinceVersion, BiConsumer<Result, ExtentLayers> done) {
-    throw new UnsupportedOperationException("this store does not support feature level 4");
+    throw new UnsupportedOperationException("this store cannot read its index");
   }
 
   /**

@@ -6,10 +6,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.Optional;
 
-/**
- * The messages between a node that forwards its device's requests and the volume's coordinator.
- * Feature level 3.
- */
+/** The messages between a node that forwards its device's requests and the volume's coordinator. */
 public sealed interface Forwarded extends Message {
 
   /** The largest read or write. A frame has room for its authentication tag. */

@@ -1,5 +1,5 @@
 /**
- * The messages between a coordinator, its replicas and resync targets, and how they become bytes:
- * docs/internals/protocol.md is the source of truth for the layout. No threads, no sockets.
+ * Defines and encodes the messages between coordinators and replicas (docs/internals/protocol.md).
+ * It may use no other package of its module.
  */
 package io.ashlar.wire;

@@ -46,6 +46,9 @@ final class MultiVolumeCluster implements RecordStore {
   private static final long SECOND = 1_000_000_000L;
   private static final long SIZE_BYTES = 1L << 30;
 
+  /** Enough for the space credits of a hundred volumes, which a resync must leave free. */
+  private static final long DISK_BYTES = 4L << 30;
+
   /** The data in each written extent: a quarter of it. */
   private static final int DATA_BYTES = (int) EXTENT_BYTES / 4;
 
@@ -64,7 +67,7 @@ final class MultiVolumeCluster implements RecordStore {
   MultiVolumeCluster(Timing timing) throws IOException {
     for (int i = 0; i < 3; i++) {
       NodeId id = new NodeId("n" + i);
-      SimDisk disk = new SimDisk(new SimMedium(1L << 30), events, new SimRng(i));
+      SimDisk disk = new SimDisk(new SimMedium(DISK_BYTES), events, new SimRng(i));
       StoreFormat.formatIfBlank(disk, pool, new DiskIdentity("cluster", id, "default", 7), 1 << 20);
       LogStore store =
           LogStore.open(disk, pool, timers, new StoreOptions(8 << 20, ScrubPlan.NEVER));

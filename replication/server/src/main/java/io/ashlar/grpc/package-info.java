@@ -1,5 +1,5 @@
 /**
- * How our gRPC servers are run and reached, whatever they serve: bounded, deaf to those who speak
- * nonsense, and between daemons over TLS, which says who they are.
+ * Runs and reaches gRPC servers, with overload protection and mutual TLS. It may use no other
+ * package of its module.
  */
 package io.ashlar.grpc;

@@ -1,2 +1,5 @@
-/** Health and metrics over HTTP, for any daemon; as deaf to bad clients as its other sockets. */
+/**
+ * Serves health and metrics over HTTP, with overload protection. It may use no other package of its
+ * module.
+ */
 package io.ashlar.http;

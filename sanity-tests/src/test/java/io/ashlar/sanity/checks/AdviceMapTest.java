@@ -28,9 +28,9 @@ final class AdviceMapTest {
   private static final Pattern ACTION = Pattern.compile("(?m)^    ([A-Z_]+)[,;]$");
   private static final Pattern ONLY_READS =
       Pattern.compile(
-          "status|events|support-bundle|volume|backup target"
+          "status|events|support-bundle|volume|backup target|preflight"
               + "|\\w+ (get|list|history|diagnose|export|drills|restores|expiring)"
-              + "|kubectl (get|describe) \\w+|kubectl ashlar preflight");
+              + "|kubectl (get|describe) \\w+");
 
   /** The check that requires its administrator to have run the commands of these rows. */
   private static final String SIMULATION = "cluster-simulation";
@@ -57,7 +57,10 @@ final class AdviceMapTest {
   void everyPrintedCommandHasARow() throws IOException {
     Set<String> printed = new TreeSet<>();
     for (Path file : filesIn(FINDINGS)) {
-      String joined = Files.readString(file).replaceAll("\"\\s*\\+\\s*\"", "");
+      String joined =
+          Files.readString(file)
+              .replaceAll("\"\\s*\\+\\s*\"", "")
+              .replace("kubectl ashlar ", "'ashlar ");
       COMMAND.matcher(joined).results().forEach(it -> printed.add(it.group(1)));
       KUBECTL.matcher(joined).results().forEach(it -> printed.add("kubectl " + it.group(1)));
     }

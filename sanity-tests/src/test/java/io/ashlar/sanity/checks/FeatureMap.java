@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -14,15 +15,14 @@ record FeatureMap(List<Row> rows) {
   static final String FILE = "sanity-tests/features.txt";
 
   private static final Pattern ROW =
-      Pattern.compile("([a-z0-9.]+?)(?:\\.([A-Z*][\\w*]*))? +([A-Z_]+)(?: +([a-z]+))?");
+      Pattern.compile("([a-z0-9.]+?)(?:\\.([A-Z*][\\w*]*))? +([A-Z_]+)");
   private static final Pattern PRODUCT_FILE =
       Pattern.compile("(?!sanity-tests/).*/src/main/java/io/ashlar/(.+)/([\\w-]+)\\.java");
 
   /**
    * @param classes a glob for some classes of the package, or empty for the package itself
-   * @param layer empty outside the controller, and for classes in their package's layer
    */
-  record Row(String inPackage, String classes, ProductFeature feature, String layer) {
+  record Row(String inPackage, String classes, ProductFeature feature) {
     boolean isPackage() {
       return classes.isEmpty();
     }
@@ -47,14 +47,12 @@ record FeatureMap(List<Row> rows) {
     if (fields.matches()) {
       for (ProductFeature feature : ProductFeature.values()) {
         if (feature.name().equals(fields.group(3))) {
-          return new Row(
-              fields.group(1), orEmpty(fields.group(2)), feature, orEmpty(fields.group(4)));
+          return new Row(fields.group(1), orEmpty(fields.group(2)), feature);
         }
       }
     }
     throw new IOException(
-        "%s: '%s' is not a package or class, a ProductFeature and an optional layer"
-            .formatted(FILE, line));
+        "%s: '%s' is not a package or class and a ProductFeature".formatted(FILE, line));
   }
 
   private static String orEmpty(String group) {
@@ -66,7 +64,7 @@ record FeatureMap(List<Row> rows) {
   }
 
   /**
-   * The row of the file's class, or else of its package.
+   * The row of the file's class, or else of its package or the nearest one above.
    *
    * @param file relative to the checkout
    */
@@ -76,17 +74,14 @@ record FeatureMap(List<Row> rows) {
       return Optional.empty();
     }
     String inPackage = name.group(1).replace('/', '.');
-    Row ofPackage = null;
     for (Row row : rows) {
-      if (!row.inPackage.equals(inPackage)) {
-        continue;
-      }
-      if (row.isPackage()) {
-        ofPackage = row;
-      } else if (name.group(2).matches(row.classes.replace("*", ".*"))) {
+      if (row.inPackage.equals(inPackage)
+          && name.group(2).matches(row.classes.replace("*", ".*"))) {
         return Optional.of(row);
       }
     }
-    return Optional.ofNullable(ofPackage);
+    return rows.stream()
+        .filter(row -> row.isPackage() && (inPackage + ".").startsWith(row.inPackage + "."))
+        .max(Comparator.comparingInt(row -> row.inPackage.length()));
   }
 }

@@ -142,7 +142,7 @@ final class FeatureMapTest {
             """
             # Features, packages and checks
 
-            Names are relative to `io.ashlar`. A class is listed if its feature is not its package's, and a controller package with its [layer](../ARCHITECTURE.md#the-controller).
+            Names are relative to `io.ashlar`. A subpackage or a class is listed only if its feature differs from that of its package.
             The checks of every CI run that cover all code are left out.
 
             <!-- Generated from sanity-tests/features.txt and @Check: run FeatureMapTest with -Dashlar.updateDocs=true. -->
@@ -164,8 +164,7 @@ final class FeatureMapTest {
   private static String codeOf(ProductFeature feature) {
     return map.rows().stream()
         .filter(row -> row.feature() == feature)
-        .map(
-            row -> "`" + row.name() + "`" + (row.layer().isEmpty() ? "" : " (" + row.layer() + ")"))
+        .map(row -> "`" + row.name() + "`")
         .collect(joining(", "));
   }
 

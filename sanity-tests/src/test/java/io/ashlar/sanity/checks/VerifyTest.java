@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Which checks the runner selects, in what order it runs them, and how it reports them. */
 @Timeout(300) // jobs meet at FIFOs, so a wrong schedule blocks
 final class VerifyTest {
-  private static final String PACKAGE = "io.ashlar.sanity.internal.checks";
+  private static final String PACKAGE = "io.ashlar.sanity.checks";
   private static final String SOURCES = "sanity-tests/src/test/java/";
   private static final String RUNNER = SOURCES + PACKAGE.replace('.', '/');
   private static final String REPORT = "echo ran ${0##*-} $ASHLAR_COUNTS $1";

@@ -4,7 +4,6 @@ import static io.ashlar.sanity.soak.Mishap.CONTROLLER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.sanity.backup.Site;
 import io.ashlar.sanity.cluster.Beside;
 import io.ashlar.sanity.cluster.Copies;
@@ -101,7 +100,6 @@ final class MishapSoakTest {
   }
 
   private void runRounds() throws Exception {
-    api.await("/cluster", it -> it.path("featureLevel").asInt() == FeatureLevel.SUPPORTED);
     for (int replicas : REPLICAS) {
       pods.add(newPod(replicas));
     }

@@ -108,7 +108,6 @@ final class SoakTest {
   }
 
   private void start(Path target, SnapshotClient metadata) throws Exception {
-    api.await("/cluster", it -> it.path("featureLevel").asInt() >= 5);
     api.send("PUT", "/backup-targets/model", Map.of("url", "file://" + target));
     api.awaitState("/backup-targets/model", "available");
     // The faults restart daemons already.

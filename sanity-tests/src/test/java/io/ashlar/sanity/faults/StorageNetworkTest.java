@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
@@ -214,7 +213,6 @@ final class StorageNetworkTest {
 
   /** Served by node3, to a client on node2. */
   private LibNfs sharedVolume() throws Exception {
-    cluster.await("/cluster", it -> it.path("featureLevel").asInt() == FeatureLevel.SUPPORTED);
     CreateVolumeRequest.Builder request =
         CreateVolumeRequest.newBuilder()
             .setName("shared")

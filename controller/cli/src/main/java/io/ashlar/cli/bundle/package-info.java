@@ -1,2 +1,5 @@
-/** Collection and redaction of support bundles. */
+/**
+ * Collection and redaction of support bundles. It may use {@code cli.client} and the packages below
+ * that.
+ */
 package io.ashlar.cli.bundle;

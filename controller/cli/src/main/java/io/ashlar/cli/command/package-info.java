@@ -1,5 +1,8 @@
 /**
- * Base classes and options that commands share. Each noun has a package below this one. A command
- * sends generated operations and hands the responses to a view.
+ * Provides the base classes and options that commands share. It may use {@code cli.migrate} and the
+ * packages below that.
+ *
+ * <p>Each noun has a subpackage. A command sends generated operations and hands the responses to a
+ * view.
  */
 package io.ashlar.cli.command;

@@ -1,2 +1,5 @@
-/** Checks of a machine or a Kubernetes cluster before an installation. */
+/**
+ * Checks of a machine or a Kubernetes cluster before an installation. It may use {@code cli.view}
+ * and the packages below that.
+ */
 package io.ashlar.cli.preflight;

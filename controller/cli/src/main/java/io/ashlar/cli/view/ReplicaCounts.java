@@ -21,7 +21,6 @@ public record ReplicaCounts(long desired, long inSync) {
             .count());
   }
 
-  /** Controllers of release 0.1.0 omit the field. */
   static boolean isReachable(Copy replica) {
     return replica.reachable().orElse(true);
   }

@@ -1,6 +1,7 @@
 /**
- * The JSON API, {@code /api/v1}: an adapter to the services, like CSI. Each resource under {@code
- * internal} has a class with its routes, records for its JSON, and a part of the OpenAPI document
- * among this package's class path resources. Handlers run on virtual threads.
+ * Serves the JSON API, {@code /api/v1}, whose OpenAPI files are this package's resources. It may
+ * use {@code controller.api.backup} and the packages below that.
+ *
+ * <p>Handlers run on virtual threads.
  */
 package io.ashlar.controller.api;

@@ -73,8 +73,8 @@ final class AttachAdmission {
   }
 
   /**
-   * Coordinators refuse a stale replica too, but not those of 0.5.0. A volume that stays detached
-   * can also be promoted at once.
+   * Coordinators refuse a stale replica too, but a volume that stays detached can be promoted at
+   * once.
    */
   private void requireCurrentReplica(VolumeRecord record) {
     VolumeHealth health = cluster.health().assess(record);

@@ -1,2 +1,5 @@
-/** Attaches volumes to nodes, and detaches them. */
+/**
+ * Attaches volumes to nodes, and detaches them. It may use {@code controller.attachment.share} and
+ * the packages below that.
+ */
 package io.ashlar.controller.attachment;

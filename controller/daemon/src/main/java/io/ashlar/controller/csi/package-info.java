@@ -1,6 +1,7 @@
 /**
- * The CSI adapter: translates messages to and from the services of {@link
- * io.ashlar.controller.service.Services}. Handlers run on virtual threads. Only {@link
- * io.ashlar.controller.csi.StatusMapper} knows gRPC codes.
+ * Translates CSI requests into calls of the services. It may use {@code controller.protection} and
+ * the packages below that.
+ *
+ * <p>Handlers run on virtual threads.
  */
 package io.ashlar.controller.csi;

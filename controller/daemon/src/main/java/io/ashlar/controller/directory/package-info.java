@@ -1,5 +1,7 @@
 /**
- * The controller's side of control/v1: who is there and alive, the records for the nodes that work
- * on them, and the client of the nodes' agents. Calls block; handlers run on virtual threads.
+ * Registers nodes, serves their requests for records, and calls their agents. It may use {@code
+ * controller.directory.disks} and the packages below that.
+ *
+ * <p>Calls block, and handlers run on virtual threads.
  */
 package io.ashlar.controller.directory;

@@ -1,5 +1,7 @@
 /**
- * What the controller asks the Kubernetes API besides its records: clients, labels of claims. Calls
- * block for the network.
+ * Implements the orchestrator's ports with the Kubernetes API. It may use {@code
+ * controller.kubernetes.admission} and the packages below that.
+ *
+ * <p>Calls block.
  */
 package io.ashlar.controller.kubernetes;

@@ -1,2 +1,4 @@
-/** The metrics of the controller. */
+/**
+ * The metrics of the controller. It may use {@code controller.status} and the packages below that.
+ */
 package io.ashlar.controller.metrics;

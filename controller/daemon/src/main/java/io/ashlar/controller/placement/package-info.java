@@ -1,5 +1,5 @@
 /**
- * Where copies go: a chain of named filters, each rejected node keeps its reason, then an order
- * among the rest. Pure functions of what is known.
+ * Chooses the nodes for replicas with pure filters, and keeps the reason for each rejection. It may
+ * use {@code controller.directory} and the packages below that.
  */
 package io.ashlar.controller.placement;

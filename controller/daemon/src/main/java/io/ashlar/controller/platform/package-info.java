@@ -1,2 +1,5 @@
-/** What the leader has decided about cordoned nodes. */
+/**
+ * Provides time, threads and reconcile loops, which the cluster simulator replaces. It may use only
+ * {@code controller.state} of its module.
+ */
 package io.ashlar.controller.platform;

@@ -1,2 +1,5 @@
-/** Reconcilers that are not part of the released Java API. */
+/**
+ * Adds, moves, replaces and deletes replicas until each volume has those that it should. It may use
+ * {@code controller.recovery.observe} and the packages below that.
+ */
 package io.ashlar.controller.replica;

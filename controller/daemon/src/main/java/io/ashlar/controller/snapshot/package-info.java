@@ -1,2 +1,5 @@
-/** Creates, finds and deletes snapshots and group snapshots. */
+/**
+ * Creates, finds and deletes snapshots and group snapshots. It may use {@code controller.replica}
+ * and the packages below that.
+ */
 package io.ashlar.controller.snapshot;

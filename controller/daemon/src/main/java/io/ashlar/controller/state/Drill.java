@@ -16,7 +16,7 @@ public record Drill(
   /** Downloads and checks every object. */
   public static final String VERIFY = "verify";
 
-  /** Also checks its file system, in place. From feature level 4. */
+  /** Also checks its file system, in place. */
   public static final String MOUNT = "mount";
 
   /** Restores to a scratch volume, and checks its file system. */

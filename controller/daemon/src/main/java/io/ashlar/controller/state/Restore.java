@@ -25,7 +25,7 @@ public record Restore(
     PROMOTING,
     IMPORTING,
     DONE,
-    /** A scratch volume, which is restored, checked and deleted. This and the rest need level 3. */
+    /** A scratch volume, which is restored, checked and deleted. */
     DRILL,
     /** Takes no more writes, and its final backup is being made. */
     DEMOTING,

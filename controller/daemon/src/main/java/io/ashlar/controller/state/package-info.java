@@ -1,5 +1,5 @@
 /**
- * The controller's records: what is wanted, what is, and the operations in progress, as immutable
- * values with pure transitions. No threads, no I/O. Depends on the model only.
+ * Defines the controller's records as immutable values with pure transitions. It may use no other
+ * package of its module.
  */
 package io.ashlar.controller.state;

@@ -33,8 +33,8 @@ public record Action(Verb verb, List<String> arguments, String warning) {
     VOLUME_ACKNOWLEDGE_LOSS,
     VOLUME_DELETE,
     VOLUME_DETACH,
-    VOLUME_PROMOTE,
     VOLUME_ROLLBACK,
+    VOLUME_SALVAGE,
     VOLUME_VERIFY;
 
     /** The CLI's subcommand. */

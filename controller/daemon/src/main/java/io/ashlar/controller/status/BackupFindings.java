@@ -167,7 +167,7 @@ final class BackupFindings {
                     "ashlar backup target list"));
   }
 
-  /** Has the code that 0.2.0 gave damaged backups. */
+  /** Shares its code with the finding for damaged backups. */
   private static Optional<Finding> damaged(List<BackupRecord> backups, BackupRemedies remedies) {
     List<BackupRecord> damaged = backups.stream().filter(BackupRecord::damaged).toList();
     return damaged.stream()

@@ -34,7 +34,7 @@ record LossChoices(Cluster cluster, Optional<BackupRecords> backups) {
       return List.of(acknowledge);
     }
     NodeId kept = health.promotable().get();
-    Action promote = Action.Verb.VOLUME_PROMOTE.with(volume.id(), kept);
+    Action promote = Action.Verb.VOLUME_SALVAGE.with(volume.id(), kept);
     if (isWrittenSinceDivergence(volume)) {
       return List.of(
           acknowledge,
@@ -196,7 +196,7 @@ record LossChoices(Cluster cluster, Optional<BackupRecords> backups) {
   }
 
   private static Action promote(VolumeRecord volume, NodeId node, String warning) {
-    return Action.Verb.VOLUME_PROMOTE.with(volume.id(), node).warning(warning);
+    return Action.Verb.VOLUME_SALVAGE.with(volume.id(), node).warning(warning);
   }
 
   private static Action delete(VolumeRecord volume) {

@@ -1,5 +1,8 @@
 /**
- * Creates, changes and deletes volumes. The entry point is {@link
- * io.ashlar.controller.volume.VolumeService}.
+ * Creates, changes and deletes volumes, and reconciles their records. It may use {@code
+ * controller.attachment} and the packages below that.
+ *
+ * <p>Each step rereads the record, acts idempotently and writes by compare-and-set, so a controller
+ * can stop at any point.
  */
 package io.ashlar.controller.volume;

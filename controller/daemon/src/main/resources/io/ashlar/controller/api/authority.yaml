@@ -11,7 +11,7 @@ paths:
   /authority/rotate:
     post:
       operationId: rotateAuthority
-      summary: Starts to replace the authority, unless that is in progress. Returns at once. Feature level 3.
+      summary: Starts to replace the authority, unless that is in progress. Returns at once.
       responses:
         "200":
           description: Success.
@@ -22,7 +22,7 @@ paths:
       - {name: node, in: path, required: true, schema: {type: string}}
     post:
       operationId: revokeNode
-      summary: Revokes all certificates and join tokens that were issued for this name so far. Feature level 3.
+      summary: Revokes all certificates and join tokens that were issued for this name so far.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NodeRevocation"}}}

@@ -17,7 +17,7 @@ paths:
         content: {application/json: {schema: {$ref: "#/components/schemas/KeyCopy"}}}
       responses:
         "200":
-          description: The keys that match are recorded as saved, from feature level 5.
+          description: The keys that match are recorded as saved.
           content: {application/json: {schema: {$ref: "#/components/schemas/KeyCopyVerdict"}}}
         default: {$ref: "#/components/responses/Problem"}
 components:

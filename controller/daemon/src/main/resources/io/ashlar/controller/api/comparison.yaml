@@ -22,7 +22,7 @@ components:
         keep: {type: string, description: "Repairs a known difference of a detached volume: the replica on this node overwrites the others."}
     ReplicaComparison:
       type: object
-      description: Absent for a single replica, and until the first comparison at feature level 6 begins.
+      description: Absent for a single replica, and until the first comparison begins.
       additionalProperties: false
       required: [state]
       properties:

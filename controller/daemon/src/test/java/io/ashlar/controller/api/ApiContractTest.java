@@ -20,6 +20,7 @@ import io.ashlar.controller.api.context.ApiServices;
 import io.ashlar.controller.api.http.Resource.Route;
 import io.ashlar.controller.cluster.history.Histories;
 import io.ashlar.controller.service.Services;
+import io.ashlar.controller.sim.IdleController;
 import io.ashlar.controller.volume.TrashPolicy;
 import io.ashlar.csi.v1.ControllerModifyVolumeRequest;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
@@ -138,7 +139,7 @@ final class ApiContractTest {
             .flatMap(resource -> resource.routes().stream())
             .map(ApiContractTest::text)
             .collect(Collectors.toSet());
-    ApiServer.backupResources(null, null)
+    ApiServer.backupResources(null, IdleController.backups())
         .forEach(resource -> resource.routes().forEach(route -> served.add(text(route))));
     served.add("get /openapi.json");
     assertThat(described).isEqualTo(served);

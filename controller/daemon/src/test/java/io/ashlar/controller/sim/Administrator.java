@@ -249,7 +249,7 @@ final class Administrator {
           case VOLUME_DELETE -> () -> deleteLost(warnedAbout(action));
           case VOLUME_DETACH ->
               () -> client().unpublish(warnedAbout(action), new NodeId(words.get(2)));
-          case VOLUME_PROMOTE ->
+          case VOLUME_SALVAGE ->
               () -> {
                 new LossWarnings(site).checkPromotion(action);
                 promote(warnedAbout(action), new NodeId(words.get(1)));

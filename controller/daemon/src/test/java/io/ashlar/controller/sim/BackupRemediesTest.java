@@ -97,7 +97,7 @@ final class BackupRemediesTest {
     assertThat(loss.command()).startsWith("ashlar backup restore " + id);
     assertThat(loss.actions())
         .extracting(Action::verb)
-        .containsExactly(Action.Verb.BACKUP_RESTORE, Action.Verb.VOLUME_PROMOTE);
+        .containsExactly(Action.Verb.BACKUP_RESTORE, Action.Verb.VOLUME_SALVAGE);
     assertThat(loss.actions().getFirst().warning())
         .contains("newer than the replica on " + holders.getFirst().id);
     administrator.carryOut(loss.actions().getFirst());

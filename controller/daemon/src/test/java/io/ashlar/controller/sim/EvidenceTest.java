@@ -59,7 +59,7 @@ final class EvidenceTest {
             .toList();
     assertThat(choices)
         .extracting(Action::verb)
-        .containsExactly(Action.Verb.VOLUME_PROMOTE, Action.Verb.BACKUP_RESTORE);
+        .containsExactly(Action.Verb.VOLUME_SALVAGE, Action.Verb.BACKUP_RESTORE);
     assertThat(choices.getFirst().warning())
         .contains("out of sync since")
         .doesNotContain("every write");

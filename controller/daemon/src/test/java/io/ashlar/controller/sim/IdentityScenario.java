@@ -348,7 +348,7 @@ final class IdentityScenario {
         boolean givesUp =
             finding.actions().stream()
                 .map(Action::verb)
-                .anyMatch(Set.of(Action.Verb.VOLUME_DELETE, Action.Verb.VOLUME_PROMOTE)::contains);
+                .anyMatch(Set.of(Action.Verb.VOLUME_DELETE, Action.Verb.VOLUME_SALVAGE)::contains);
         Violation.require(
             !givesUp && finding.kind() != FindingCode.DATA_LOST,
             "data on the absent disks is given up: %s",

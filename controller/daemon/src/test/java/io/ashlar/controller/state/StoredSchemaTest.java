@@ -6,6 +6,7 @@ import io.ashlar.controller.directory.trust.Revocations;
 import io.ashlar.controller.state.backup.MirrorRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeId;
@@ -88,7 +89,7 @@ final class StoredSchemaTest {
             .as("identity of %s", field)
             .anyMatch(StoredField::identity);
       }
-      names.add(field.name() + (field.since() > 1 ? "@" + field.since() : ""));
+      names.add(field.name() + (field.since() > FeatureLevel.MINIMUM ? "@" + field.since() : ""));
       describe(path + "." + field.name(), field.type(), lines);
     }
     lines.add(path + ": " + String.join(" ", names));

@@ -1,10 +1,8 @@
 /**
- * A volume as a kernel block device: a FUSE file system of one file, and a direct-I/O loop device
- * on it. The daemon keeps no descriptor of its own file and runs whatever touches it in a child
- * process (fuse file, loop device, umount): a thread that waited there when the daemon is killed
- * would wait for the next daemon.
+ * Exposes a volume as a loop device on a FUSE file. It may use {@code node.holder} and the packages
+ * below that.
  *
- * <p>Threads: the volume's loop reads the requests and writes the replies. The rest blocks, and
- * runs on the caller's platform thread.
+ * <p>Only child processes touch that file: a daemon thread that waited there when the daemon is
+ * killed would wait for the next daemon. The volume's loop reads requests and writes replies.
  */
 package io.ashlar.node.frontend.fuse;

@@ -1,7 +1,5 @@
 /**
- * Volumes over the NBD protocol (NetworkBlockDevice/nbd, doc/proto.md), for tools and for the
- * inspection of single replicas. Everything runs on the node's data loop; a payload is copied once,
- * from the socket's buffer into an aligned one of the pool. Depends on {@code io.ashlar.block} for
- * the devices and on {@code io.ashlar.net} for the loop.
+ * Serves volumes over the NBD protocol, on their data loop. It may use {@code node.frontend.driver}
+ * and the packages below that.
  */
 package io.ashlar.node.frontend.nbd;

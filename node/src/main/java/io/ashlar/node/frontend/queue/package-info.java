@@ -1,2 +1,5 @@
-/** The memory for the requests of devices, and the kernel's count of them. */
+/**
+ * The memory for the requests of devices, and the kernel's count of them. It may use no other
+ * package of its module.
+ */
 package io.ashlar.node.frontend.queue;

@@ -1,5 +1,5 @@
 /**
  * The coordinator's data path: writes and their acknowledgement, reads with read repair, and
- * flushes.
+ * flushes. It may use {@code protocol.state} and the packages below that.
  */
 package io.ashlar.protocol.io;

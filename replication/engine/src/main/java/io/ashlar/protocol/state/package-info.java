@@ -1,5 +1,5 @@
 /**
  * A coordinator's shared state: the volume record, the write quorum, and the policy that allows
- * acknowledgements.
+ * acknowledgements. It may use {@code protocol.peer} and the packages below that.
  */
 package io.ashlar.protocol.state;

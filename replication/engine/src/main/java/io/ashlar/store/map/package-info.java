@@ -1,6 +1,5 @@
 /**
- * The block map: a radix tree of index pages ("nodes" in the public types), stored in the log and
- * cached within a memory budget. It reaches the log only through {@link
- * io.ashlar.store.map.NodeStore}. Loop thread only.
+ * Maps blocks to their places with a radix tree, whose pages lie in the log and in a bounded cache.
+ * It may use {@code store} and the packages below that.
  */
 package io.ashlar.store.map;

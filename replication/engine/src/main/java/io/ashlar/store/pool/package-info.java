@@ -1,5 +1,5 @@
 /**
- * Shards replicas over a node's disks. {@link io.ashlar.store.pool.DiskPool} is the entry point.
- * Each disk is an independent {@link io.ashlar.store.LogStore} that fails alone.
+ * Shards replicas over a node's disks, each of which fails alone. It may use {@code store.engine}
+ * and the packages below that.
  */
 package io.ashlar.store.pool;

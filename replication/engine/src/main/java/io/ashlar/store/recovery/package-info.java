@@ -1,2 +1,5 @@
-/** Crash recovery: checkpoint loading, torn-write detection and log replay. */
+/**
+ * Crash recovery: checkpoint loading, torn-write detection and log replay. It may use {@code
+ * store.checkpoint} and the packages below that.
+ */
 package io.ashlar.store.recovery;

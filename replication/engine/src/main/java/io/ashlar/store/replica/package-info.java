@@ -1,5 +1,5 @@
 /**
- * One replica on one disk: its block maps and snapshots, and the ordering of its operations. It
- * reaches the log only through {@link io.ashlar.store.replica.ReplicaIo}.
+ * Holds one replica on one disk: its block maps, its snapshots and the order of its operations. It
+ * may use {@code store.format} and the packages below that.
  */
 package io.ashlar.store.replica;

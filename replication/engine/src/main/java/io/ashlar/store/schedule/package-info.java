@@ -1,2 +1,5 @@
-/** Types of the store that are not part of the public interface. */
+/**
+ * Shares a disk fairly among volumes and background work. It may use no other package of its
+ * module.
+ */
 package io.ashlar.store.schedule;

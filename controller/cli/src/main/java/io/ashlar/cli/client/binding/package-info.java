@@ -1,5 +1,5 @@
 /**
- * What the types in {@code client.generated} are built on. The build generates those from the
- * OpenAPI files of the controller.
+ * Provides the base of the client types that the build generates from the OpenAPI files. It may use
+ * no other package of its module.
  */
 package io.ashlar.cli.client.binding;

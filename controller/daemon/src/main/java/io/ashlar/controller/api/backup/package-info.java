@@ -1,2 +1,5 @@
-/** Backups, targets, schedules, restores and images. */
+/**
+ * Backups, targets, schedules, restores and images. It may use {@code controller.api.volume} and
+ * the packages below that.
+ */
 package io.ashlar.controller.api.backup;

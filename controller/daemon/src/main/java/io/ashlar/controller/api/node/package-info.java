@@ -1,2 +1,2 @@
-/** Nodes and their disks. */
+/** Nodes and their disks. It may use {@code controller.api.context} and the packages below that. */
 package io.ashlar.controller.api.node;

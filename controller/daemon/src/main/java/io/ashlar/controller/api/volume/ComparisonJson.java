@@ -24,7 +24,7 @@ record ComparisonJson(
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Replica(String node, long missingBlocks) {}
 
-  /** Null below feature level 6, and for a single replica. */
+  /** Null for a single replica. */
   static ComparisonJson of(VolumeRecord record) {
     Comparison state = Comparison.of(record);
     if (record.comparison().isEmpty()

@@ -1,2 +1,5 @@
-/** Which node has which disks, and which other nodes could adopt them. */
+/**
+ * Which node has which disks, and which other nodes could adopt them. It may use {@code
+ * controller.metadata} and the packages below that.
+ */
 package io.ashlar.controller.directory.disks;

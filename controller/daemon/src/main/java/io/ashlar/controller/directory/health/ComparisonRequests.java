@@ -14,8 +14,7 @@ public final class ComparisonRequests {
 
   /**
    * Has each replica on the node compared as soon as it is in sync, as after a start at which its
-   * disks may have gone back in time. Idempotent. Below feature level 6 it writes nothing, since
-   * every volume is compared when that level is reached.
+   * disks may have gone back in time. Idempotent.
    */
   public static void onNode(Records<VolumeRecord> volumes, NodeId node) {
     for (Versioned<VolumeRecord> volume : volumes.cached().withTerm(node.value())) {

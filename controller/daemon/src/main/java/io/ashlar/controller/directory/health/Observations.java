@@ -285,7 +285,7 @@ public final class Observations {
     return defect;
   }
 
-  /** A heartbeat says so before the inventory does, and also below feature level 8. */
+  /** A heartbeat says so before the inventory does. */
   private boolean hasCrashedItsNode(Member member) {
     for (Crash crash : quarantines.on(member.node())) {
       Culprit part = crash.culprit();

@@ -1,5 +1,5 @@
 /**
- * Volume health: what the nodes report of their replicas, and the one function that combines it
- * with a volume's record. Makes no requests.
+ * Collects what nodes report of their replicas, and derives each volume's health from it. It may
+ * use {@code controller.metadata} and the packages below that.
  */
 package io.ashlar.controller.directory.health;

@@ -1,2 +1,5 @@
-/** Live data for operators. It is fetched on demand, so it costs nothing while nobody looks. */
+/**
+ * Keeps recent events, and fetches live statistics on demand. It may use {@code
+ * controller.directory} and the packages below that.
+ */
 package io.ashlar.controller.directory.telemetry;

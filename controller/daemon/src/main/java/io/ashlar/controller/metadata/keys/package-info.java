@@ -1,2 +1,5 @@
-/** Key handling that other packages of the controller share. Unsupported API. */
+/**
+ * Stores the cluster key and the copies of repository keys. It may use {@code controller.metadata}
+ * and the packages below that.
+ */
 package io.ashlar.controller.metadata.keys;

@@ -1,6 +1,5 @@
 /**
- * {@link io.ashlar.controller.store.ClusterStore} in the Kubernetes API: a record is a custom
- * resource, compare-and-set goes by its resourceVersion. Nothing outside of this package knows the
- * client library's types.
+ * Stores records as custom resources, and elects the leader with a Lease. It may use {@code
+ * controller.metadata} and the packages below that.
  */
 package io.ashlar.controller.metadata.kubernetes;

@@ -14,8 +14,7 @@ import java.util.function.ToLongFunction;
 public interface ReplicaSizes {
   /**
    * @param storedBytes the volume's blocks, after compression
-   * @param snapshotBytes blocks that only snapshots hold, after compression. Nodes older than 0.7.0
-   *     report them before compression
+   * @param snapshotBytes blocks that only snapshots hold, after compression
    * @param mappedBytes the volume's blocks, before compression
    */
   record Size(long storedBytes, long snapshotBytes, long mappedBytes) {

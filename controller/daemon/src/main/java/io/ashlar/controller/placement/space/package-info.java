@@ -1,6 +1,5 @@
 /**
- * The space ledger, which admits everything that copies data. {@code Ledger}, {@code RebuildPlan},
- * {@code Overdraft} and {@code Forecast} are pure functions of records and node reports. {@code
- * SpaceAdmission} applies them to the cluster.
+ * Keeps the space ledger, which admits everything that copies data. It may use {@code
+ * controller.placement} and the packages below that.
  */
 package io.ashlar.controller.placement.space;

@@ -1,2 +1,5 @@
-/** Types about backups that other packages of the controller share. Not a supported API. */
+/**
+ * Defines the ports to the orchestrator: claims, workloads, machines and events. It may use {@code
+ * controller.platform} and the packages below that.
+ */
 package io.ashlar.controller.platform.orchestrator;

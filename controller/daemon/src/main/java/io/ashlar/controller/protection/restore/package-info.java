@@ -1,4 +1,5 @@
 /**
- * Brings data back from a backup or the trash: into a new volume, a new claim or a claim in use.
+ * Restores a backup into a new volume or claim, plans a namespace's restore, and runs drills. It
+ * may use {@code controller.protection.standby} and the packages below that.
  */
 package io.ashlar.controller.protection.restore;

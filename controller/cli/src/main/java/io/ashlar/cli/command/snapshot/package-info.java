@@ -1,0 +1,2 @@
+/** Implements the snapshot commands. It may use {@code cli.command} and the packages below that. */
+package io.ashlar.cli.command.snapshot;
