@@ -166,7 +166,7 @@ final class Pools implements DiskClasses, AutoCloseable {
     if (pools().containsKey(diskClass)) {
       return;
     }
-    requireAllowed(diskClass);
+    requireAllowed();
     try {
       node.directories.create(diskClass);
       DiskOpening opening =
@@ -182,7 +182,7 @@ final class Pools implements DiskClasses, AutoCloseable {
     }
   }
 
-  private void requireAllowed(String diskClass) throws DiskRefusal {
+  private void requireAllowed() throws DiskRefusal {
     if (closed) {
       throw new DiskRefusal(DiskRefusal.Kind.WRONG_STATE, "the node daemon is ending");
     }

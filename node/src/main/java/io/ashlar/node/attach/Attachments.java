@@ -436,7 +436,7 @@ public final class Attachments implements AutoCloseable {
   }
 
   /**
-   * As {@link #resized}.
+   * The volume's replicas have grown. Call on its loop.
    *
    * @return completes when the device has that size, or cannot grow while it is staged. It fails if
    *     the volume is stalled, so that the controller repeats its request

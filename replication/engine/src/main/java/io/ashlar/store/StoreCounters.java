@@ -8,7 +8,6 @@ public final class StoreCounters {
   private long corruptBlocks;
   private long repairedBlocks;
   private long lostNodes;
-  private long damagedSummaries;
   private long scrubbedBytes;
   private long checkpoints;
   private long collectedBlocks;
@@ -94,10 +93,6 @@ public final class StoreCounters {
   public void nodeLost(String description) {
     lostNodes++;
     lastLoss = description;
-  }
-
-  public void summaryCorrupt() {
-    damagedSummaries++;
   }
 
   public long writtenBytes(WriteCause cause) {

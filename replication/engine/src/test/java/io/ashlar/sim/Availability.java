@@ -53,7 +53,7 @@ final class Availability {
   }
 
   private Kind draw() {
-    return Kind.values()[rng.nextInt(Kind.values().length)];
+    return List.of(Kind.values()).get(rng.nextInt(Kind.values().length));
   }
 
   void suffer(Kind kind, long nanos) {

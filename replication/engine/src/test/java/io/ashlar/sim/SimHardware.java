@@ -8,14 +8,12 @@ import java.util.Map;
 /** The disks and network that a seed draws. */
 final class SimHardware {
   private final SimEvents events;
-  private final SimRng rng;
   private final DiskProfile disk;
   private final LinkProfile link;
   private final Map<NodeId, ServiceQueue> interfaces = new HashMap<>();
 
   SimHardware(SimEvents events, SimRng rng) {
     this.events = events;
-    this.rng = rng;
     this.disk = rng.oneIn(3) ? DiskProfile.draw(rng) : null;
     this.link = rng.oneIn(3) ? LinkProfile.draw(rng) : null;
   }

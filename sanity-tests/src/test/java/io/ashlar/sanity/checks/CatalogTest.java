@@ -74,7 +74,7 @@ final class CatalogTest {
     }
     assertThat(properties)
         .contains(
-            "ashlar.releases=" + Release.values()[0],
+            "ashlar.releases=" + Release.V0_1_0,
             "ashlar.releases=between",
             "ashlar.releases=" + Release.latest());
   }

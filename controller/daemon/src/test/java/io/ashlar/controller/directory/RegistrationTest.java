@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RegistrationTest {
-  private static final String OLD_CLUSTER = "00000000000000c1";
 
   @TempDir Path folder;
 

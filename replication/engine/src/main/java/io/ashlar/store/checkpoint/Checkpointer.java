@@ -13,7 +13,6 @@ import io.ashlar.store.format.Superblock;
 import io.ashlar.store.log.GroupCommit;
 import io.ashlar.store.log.IndexLog;
 import io.ashlar.store.log.IoFailureHandler;
-import io.ashlar.store.log.LogSequence;
 import io.ashlar.store.map.FrozenMaps;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.segment.Segments;
@@ -81,7 +80,6 @@ public final class Checkpointer {
   private final Disk disk;
   private final PayloadPool pool;
   private final Segments segments;
-  private final LogSequence sequence;
   private final IndexLog indexLog;
   private final GroupCommit groupCommit;
   private final Host host;
@@ -111,7 +109,6 @@ public final class Checkpointer {
       Disk disk,
       PayloadPool pool,
       Segments segments,
-      LogSequence sequence,
       IndexLog indexLog,
       GroupCommit groupCommit,
       Superblock superblock,
@@ -120,7 +117,6 @@ public final class Checkpointer {
     this.disk = disk;
     this.pool = pool;
     this.segments = segments;
-    this.sequence = sequence;
     this.indexLog = indexLog;
     this.groupCommit = groupCommit;
     this.superblock = superblock;

@@ -176,7 +176,6 @@ public final class Engine {
             disk,
             pool,
             segments,
-            sequence,
             indexLog,
             groupCommit,
             superblock,

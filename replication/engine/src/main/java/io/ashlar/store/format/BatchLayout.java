@@ -14,12 +14,10 @@ import java.util.List;
 public final class BatchLayout {
   private final int[] at;
   private final int packedBytes;
-  private final int payloadPages;
 
-  private BatchLayout(int[] at, int packedBytes, int payloadPages) {
+  private BatchLayout(int[] at, int packedBytes) {
     this.at = at;
     this.packedBytes = packedBytes;
-    this.payloadPages = payloadPages;
   }
 
   public static BatchLayout of(List<LogEntry> entries) {
@@ -40,7 +38,7 @@ public final class BatchLayout {
         pages += entry.fillsPage() ? 1 : 0;
       }
     }
-    return new BatchLayout(at, packed, pages);
+    return new BatchLayout(at, packed);
   }
 
   /** Bytes that the entry's payload takes in the packed area. */

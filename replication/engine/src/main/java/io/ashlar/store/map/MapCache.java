@@ -203,7 +203,10 @@ public final class MapCache {
     return new Wanted();
   }
 
-  /** Like {@link #loadNow}, and pins the pages, which dirty ones could otherwise push out. */
+  /**
+   * Loads with blocking I/O, during recovery, and pins the pages, which dirty ones could otherwise
+   * push out.
+   */
   public Hold holdNow(Wanted wanted) {
     loader.loadNow(wanted.midsWanted, wanted.leavesWanted);
     Hold hold = new Hold();

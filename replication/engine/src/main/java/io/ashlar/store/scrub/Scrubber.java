@@ -182,7 +182,6 @@ public final class Scrubber {
           entries = found;
           next = 0;
           if (!exact) {
-            counters.summaryCorrupt();
             unlisted.search(segment);
           }
           nextPiece();
