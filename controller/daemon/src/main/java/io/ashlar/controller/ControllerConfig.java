@@ -85,7 +85,8 @@ public record ControllerConfig(
     public Automation {
       require(
           maxFeatureLevel >= FeatureLevel.MINIMUM,
-          "--max-feature-level %s is invalid: this release runs at level %s or higher. Raise or remove it",
+          "--max-feature-level %s is invalid: this release runs at level %s or higher. Raise or"
+              + " remove it",
           maxFeatureLevel,
           FeatureLevel.MINIMUM);
     }

@@ -251,7 +251,8 @@ final class ControllerOptions {
       names = "--upgrade-from-level",
       paramLabel = "N",
       description =
-          "Upgrade a cluster at feature level N, below 8. Confirms that no volume is mounted, and that every older daemon has stopped.")
+          "Upgrade a cluster at feature level N, below 8. Confirms that no volume is mounted, and"
+              + " that every older daemon has stopped.")
   private int upgradeFromLevel;
 
   @Option(

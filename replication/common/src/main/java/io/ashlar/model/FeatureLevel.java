@@ -26,10 +26,11 @@ public final class FeatureLevel {
 
   /** Why this release does not run in a cluster below {@link #MINIMUM}, with both remedies. */
   public static String tooOld(int level) {
-    return ("the cluster is at feature level %1$d, and this release needs level %2$d. Either upgrade"
-            + " to 0.8.0 first, until 'ashlar cluster get' shows level %2$d; it also shows what the"
-            + " level waits for. Or unmount all volumes, stop every Ashlar daemon, and start the new"
-            + " controllers with --upgrade-from-level=%1$d (the chart value upgradeFromLevel)")
+    return ("the cluster is at feature level %1$d, and this release needs level %2$d. Either"
+            + " upgrade to 0.8.0 first, until 'ashlar cluster get' shows level %2$d; it also"
+            + " shows what the level waits for. Or unmount all volumes, stop every Ashlar"
+            + " daemon, and start the new controllers with --upgrade-from-level=%1$d (the chart"
+            + " value upgradeFromLevel)")
         .formatted(level, MINIMUM);
   }
 }

@@ -55,7 +55,8 @@ enum InterfaceList {
     }
     assertThat(breakingChanges(released, current))
         .as(
-            "Incompatible with %s. If users gain from that, add the upgrade step to CHANGELOG.md, and the fact to removed.txt.",
+            "Incompatible with %s. If users gain from that, add the upgrade step to CHANGELOG.md,"
+                + " and the fact to removed.txt.",
             release.fixture(file))
         .isEmpty();
   }

@@ -61,9 +61,9 @@ final class MigratingGuest implements AutoCloseable {
         new ArrayList<>(
             List.of(
                 ("qemu-system-x86_64 -machine pc -cpu qemu64 -m 128 -nodefaults -display none"
-                        + " -no-reboot -serial file:%s -qmp unix:%s,server=on,wait=off -kernel %s"
-                        + " -initrd %s -device virtio-blk-pci,drive=disk -drive"
-                        + " if=none,id=disk,format=raw,cache=none,aio=native,werror=report,rerror=report,file=%s")
+                     + " -no-reboot -serial file:%s -qmp unix:%s,server=on,wait=off -kernel %s"
+                     + " -initrd %s -device virtio-blk-pci,drive=disk -drive"
+                     + " if=none,id=disk,format=raw,cache=none,aio=native,werror=report,rerror=report,file=%s")
                     .formatted(console, monitor, kernel, initrd, disk)
                     .split(" ")));
     command.addAll(

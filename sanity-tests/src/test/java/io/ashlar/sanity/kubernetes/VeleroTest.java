@@ -48,9 +48,9 @@ final class VeleroTest extends EcosystemScenario {
                 .formatted(ClusterMinio.ACCESS_KEY, ClusterMinio.SECRET_KEY));
     velero(
         ("install --image=%1$s --plugins=%1$s --provider=aws --bucket=velero --secret-file=%2$s"
-                + " --features=EnableCSI --use-node-agent --use-volume-snapshots=false"
-                + " --velero-pod-cpu-request=50m"
-                + " --backup-location-config=region=us-east-1,s3ForcePathStyle=true,s3Url=http://%3$s")
+             + " --features=EnableCSI --use-node-agent --use-volume-snapshots=false"
+             + " --velero-pod-cpu-request=50m"
+             + " --backup-location-config=region=us-east-1,s3ForcePathStyle=true,s3Url=http://%3$s")
             .formatted(Kube.image("velero"), credentials, minio.address()));
     ensureInstalled();
     kube.kubectl("apply", "-f", kube.top().resolve("deploy/examples/velero.yaml").toString());

@@ -296,8 +296,8 @@ final class KubernetesClaimObjects implements ClaimObjects {
     }
     return Optional.of(
         ("the claim is exported over iSCSI, and initiators would continue on the changed data: log"
-                + " them out, run 'kubectl -n %s delete deployment %s', and afterwards export it again"
-                + " with 'ashlar volume serve'")
+             + " them out, run 'kubectl -n %s delete deployment %s', and afterwards export it again"
+             + " with 'ashlar volume serve'")
             .formatted(claim.getNamespace(), name));
   }
 

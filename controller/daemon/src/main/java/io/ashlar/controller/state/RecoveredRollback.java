@@ -52,8 +52,8 @@ public final class RecoveredRollback {
     }
     return Optional.of(
         ("its metadata was recovered with a pending rollback, which may have ended since. To roll"
-                + " back, run 'ashlar volume rollback %1$s %2$s'. If the rollback had finished or was"
-                + " cancelled, run 'ashlar volume cancel-rollback %1$s --force'")
+             + " back, run 'ashlar volume rollback %1$s %2$s'. If the rollback had finished or was"
+             + " cancelled, run 'ashlar volume cancel-rollback %1$s --force'")
             .formatted(record.id(), SnapshotIds.of(record.id(), record.membership().rollback())));
   }
 }
