@@ -570,6 +570,7 @@ public final class SimCluster {
       checks.joined(Long.parseLong(event.replaceAll(".* replica=([0-9a-f]+) .*", "$1"), 16));
     } else if (event.contains("event=block_lost")) {
       summary.lostAtJoins++;
+      damage.lostInResyncOf(node);
     } else if (event.contains("event=resync_differs") && !damage.everAny()) {
       throw new SimFailure("a resync that went by the rules left a difference: " + event);
     }

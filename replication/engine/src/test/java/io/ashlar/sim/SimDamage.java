@@ -234,6 +234,34 @@ final class SimDamage {
     outstanding.add(new Damaged(node.id(), medium, block, stored.version(), stored.offset(), good));
   }
 
+  /**
+   * A resync has recorded a block as lost. That is right only if it could reach no copy but the
+   * damaged one; the target then has the damage too.
+   */
+  void lostInResyncOf(SimNode target) {
+    if (!any()) {
+      return;
+    }
+    SimNode source = cluster.node(outstanding.getFirst().node);
+    boolean alone =
+        cluster.records().view().membership().members().stream()
+            .filter(Member::inSync)
+            .map(it -> cluster.node(it.node()))
+            .filter(it -> it != source && it != target)
+            .allMatch(it -> !it.up() || isCutOff(it, source) || isCutOff(it, target));
+    if (alone && outstanding.stream().allMatch(it -> isAt(it, source))) {
+      for (Damaged it : outstanding) {
+        movedBad.add(new Damaged(target.id(), it.medium, it.block, it.version, it.offset, it.good));
+      }
+      mendAll();
+    }
+  }
+
+  private boolean isCutOff(SimNode one, SimNode other) {
+    return cluster.network().isCut(one.id(), other.id())
+        || cluster.network().isCut(other.id(), one.id());
+  }
+
   /** Something has changed: the damaged copy may have become the last one. */
   void look() {
     if (any() && isOnlyCopy(cluster.node(outstanding.getFirst().node))) {
