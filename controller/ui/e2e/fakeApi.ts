@@ -220,7 +220,9 @@ export async function serveFakeApi(page: Page, size: number): Promise<void> {
     const { pathname, searchParams } = new URL(route.request().url());
     const [, path] = pathname.split("/api/v1");
     if (!path)
-      return route.fulfill({ path: `../daemon/target/classes/io/ashlar/controller/ui/${pathname.slice(1) || "index.html"}` });
+      return route.fulfill({
+        path: `../daemon/target/classes/io/ashlar/controller/ui/${pathname.slice(1) || "index.html"}`,
+      });
     const only = searchParams.get("volume");
     const items = lists[path]?.().filter((item) => !only || Object.values(item).includes(only));
     const start = Number(searchParams.get("after"));

@@ -25,7 +25,7 @@ final class LeakSearch {
       Set.of(
           "EventLog.events",
           "NodeDirectory.orchestratedNode",
-          "Catalog.listingRequestedFor",
+          "BackupRecords.listingRequestedFor",
           "SpaceAdmission.abandoned",
           "SpaceAdmission.yielding",
           "SourceFollowing.waits",
