@@ -177,6 +177,7 @@ final class ClaimLife {
   /** As {@code ashlar migrate}: the claim moves to a copy, and its old volume is retained. */
   void migrate() {
     VolumeId next = site.create(name, ModelSite.GIB, usesTrash ? TRASH : Duration.ZERO);
+    site.bind(next, name + "-copy");
     site.stopPod(volume);
     site.bind(volume, site.newName("migrating"));
     site.content(next).write(token);
