@@ -244,10 +244,12 @@ test("a namespace is restored only by a current plan without open decisions", as
     source: `id-${index}`,
     storageClass: "fast",
     message: "",
+    pods: [],
+    downloadBytes: 0,
   }));
-  const changes = await open(page, "backups", { "/restore-plans": { claims, warnings: [] } });
+  const changes = await open(page, "backups", { "/restore-plans": { claims, warnings: [], fingerprint: "f" } });
   await button(page, "Restore a namespace").click();
-  await page.getByRole("textbox").fill("shop");
+  await page.getByRole("textbox").first().fill("shop");
   await submit(page, "Show plan");
   await expect(page.getByRole("dialog")).toContainText("Needs a decision");
   await expect(submitButton(page)).toBeDisabled();
@@ -256,19 +258,16 @@ test("a namespace is restored only by a current plan without open decisions", as
   await page.getByText("More settings").click();
   await page.getByLabel("Exclude claims").fill("db-3");
   await expect(page.getByRole("dialog")).not.toContainText("db-0");
-  await page.route("**/restores", (route, request) =>
-    request.method() === "POST" ? route.fulfill(problem(409, "exhausted")) : route.fallback(),
-  );
+  await page.route("**/restore-runs", (route) => route.fulfill(problem(409, "exhausted")));
   await submit(page, "Show plan");
   await submit(page, "Restore claims");
-  await expect(page.getByRole("alert")).toContainText(/db-0.*exhausted/);
-  await page.unroute("**/restores");
+  await expect(page.getByRole("alert")).toContainText("exhausted");
+  await page.unroute("**/restore-runs");
   await submit(page, "Show plan");
   await confirm(page);
   expect(changes.slice(2)).toEqual([
     'POST /restore-plans {"namespace":"shop","exclude":["db-3"],"backupsOnly":false}',
-    'POST /restores {"backup":"id-0","claim":"shop/db-0","storageClass":"fast"}',
-    "POST /trash/id-1/restore {}",
+    'POST /restore-runs {"request":{"namespace":"shop","exclude":["db-3"],"backupsOnly":false},"fingerprint":"f"}',
   ]);
 });
 

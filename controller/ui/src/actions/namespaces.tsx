@@ -1,5 +1,5 @@
 import { useMutation } from "@tanstack/preact-query";
-import { change, explain, path } from "../api/client";
+import { change, explain } from "../api/client";
 import type { Schemas } from "../api/types";
 import { Badge } from "../components/Badge";
 import { ErrorNotice, Notice } from "../components/Notice";
@@ -10,7 +10,14 @@ import { Check, Field, KeySecretField, MoreFields } from "./Fields";
 
 type Claim = Schemas["PlannedClaim"];
 
-const SOURCES: Record<string, string> = { backup: "From a backup", trash: "From the trash", keep: "Exists" };
+const SOURCES: Record<string, string> = {
+  backup: "From a backup",
+  trash: "From the trash",
+  copy: "From a snapshot",
+  replace: "Gets another volume",
+  rewind: "Returns to a snapshot",
+  keep: "Exists",
+};
 
 async function requestPlan(form: FormData) {
   const text = (name: string) => `${form.get(name) ?? ""}`.trim() || undefined;
@@ -23,18 +30,12 @@ async function requestPlan(form: FormData) {
     target: text("target"),
     cluster: text("cluster"),
     backupsOnly: form.has("backupsOnly"),
+    at: text("at"),
+    timeZone: text("at") && Intl.DateTimeFormat().resolvedOptions().timeZone,
+    into: text("into"),
   };
-  return { namespace: request.namespace, ...(await change<Schemas["RestorePlan"]>("POST", "/restore-plans", request)) };
-}
-
-function restoreClaim(namespace: string, { name, action, source = "", storageClass }: Claim, field: Reader) {
-  if (action === "trash") return change("POST", path`/trash/${source}/restore`, {});
-  return change("POST", "/restores", {
-    backup: source,
-    claim: `${namespace}/${name}`,
-    storageClass: field("storageClass").trim() || storageClass,
-    keySecret: field("keySecret") || undefined,
-  } satisfies Schemas["NewRestore"]);
+  const plan = await change<Schemas["RestorePlan"]>("POST", "/restore-plans", request);
+  return { request, namespace: request.into ?? request.namespace, ...plan };
 }
 
 function PlannedClaim({ claim: { name, action, time, message } }: { claim: Claim }) {
@@ -54,18 +55,26 @@ export function RestoreNamespace() {
   const plan = useMutation({ networkMode: "always", mutationFn: requestPlan });
   const { namespace = "", claims = [], warnings = [] } = plan.data ?? {};
   const missing = claims.filter(({ action }) => action !== "keep");
+  const displaced = claims.filter(({ action }) => action === "replace" || action === "rewind");
+  const pods = [...new Set(displaced.flatMap((claim) => claim.pods))];
   // An operator that finds only some of its claims may initialize the others.
   const blocked = claims.some(({ action }) => !(action in SOURCES));
   const run = async (field: Reader) => {
-    for (const claim of missing) {
-      await restoreClaim(namespace, claim, field).catch((error) => {
-        plan.reset();
-        throw new Error(
-          `Claim ${claim.name}: ${explain(error)} Fix the cause, then plan and restore again before you apply the manifests.`,
-        );
-      });
-    }
-    return `Created ${plural(missing.length, "claim")} in ${namespace}. You can apply the manifests; pods wait for their data.`;
+    if (!plan.data) throw new Error("Show the plan first.");
+    const { request, time, fingerprint } = plan.data;
+    await change("POST", "/restore-runs", {
+      request: { ...request, at: time ?? request.at },
+      fingerprint,
+      storageClass: field("storageClass").trim() || undefined,
+      keySecret: field("keySecret") || undefined,
+    } satisfies Schemas["NewRestoreRun"]).catch((error) => {
+      plan.reset();
+      throw new Error(`${explain(error)} Fix the cause, then plan and restore again before you apply the manifests.`);
+    });
+    const count = plural(missing.length, "claim");
+    return displaced.length > 0
+      ? `Restoring ${count} in ${namespace}. The operations show the progress, and how to undo it.`
+      : `Created ${count} in ${namespace}. You can apply the manifests; pods wait for their data.`;
   };
   return (
     <ActionDialog
@@ -74,9 +83,11 @@ export function RestoreNamespace() {
       disabled={blocked || missing.length === 0}
       run={run}
     >
-      <p>Each missing claim gets its newest data. Do this before you apply the application's manifests.</p>
+      <p>Each claim gets its data from a snapshot, the trash or a backup. The plan shows which.</p>
       <div class="fields" onInput={() => plan.reset()}>
         <Field name="namespace" label="Namespace" required hint="It must exist." />
+        <Field name="at" label="As of" hint="Such as 2 hours ago, or tuesday 02:30. Empty for missing claims only." />
+        <Field name="into" label="Into namespace" hint="Empty to restore in place." />
         <MoreFields>
           <Field name="exclude" label="Exclude claims" hint="Names, separated by commas." />
           <Field name="selector" label="Label selector" />
@@ -103,6 +114,12 @@ export function RestoreNamespace() {
             <PlannedClaim key={claim.name} claim={claim} />
           ))}
         </ul>
+      )}
+      {displaced.length > 0 && (
+        <p>
+          The later writes to {displaced.map(({ name }) => name).join(", ")} are set aside, so that you can undo this.
+          {pods.length > 0 && ` These pods restart: ${pods.join(", ")}.`}
+        </p>
       )}
       {warnings.map((warning) => (
         <Notice key={warning} tone="warning" title={sentence(warning)} />

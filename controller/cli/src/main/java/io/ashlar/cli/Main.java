@@ -5,6 +5,7 @@ import io.ashlar.cli.command.ListVerb;
 import io.ashlar.cli.command.NamespaceScope;
 import io.ashlar.cli.command.StandardStreams;
 import io.ashlar.cli.command.backup.BackupCommands;
+import io.ashlar.cli.command.backup.RestoreCommand;
 import io.ashlar.cli.command.cluster.ClusterCommands;
 import io.ashlar.cli.command.diagnostics.EventsCommand;
 import io.ashlar.cli.command.diagnostics.PreflightCommand;
@@ -12,6 +13,7 @@ import io.ashlar.cli.command.diagnostics.StatusCommand;
 import io.ashlar.cli.command.diagnostics.SupportBundleCommand;
 import io.ashlar.cli.command.diagnostics.TopCommand;
 import io.ashlar.cli.command.diagnostics.UiCommand;
+import io.ashlar.cli.command.diagnostics.UsageCommand;
 import io.ashlar.cli.command.diagnostics.WhoAmI;
 import io.ashlar.cli.command.disk.DiskCommands;
 import io.ashlar.cli.command.migrate.CopyCommand;
@@ -25,6 +27,7 @@ import io.ashlar.cli.command.syntax.Completion;
 import io.ashlar.cli.command.syntax.CompletionCommand;
 import io.ashlar.cli.command.syntax.HelpCommand;
 import io.ashlar.cli.command.syntax.Invocation;
+import io.ashlar.cli.command.syntax.Overview;
 import io.ashlar.cli.command.syntax.UsageErrors;
 import io.ashlar.cli.command.syntax.VersionCommand;
 import io.ashlar.cli.command.volume.BenchCommand;
@@ -42,6 +45,7 @@ import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParseResult;
 
 /** Entry point of the command line. */
@@ -49,16 +53,18 @@ import picocli.CommandLine.ParseResult;
     name = "ashlar",
     mixinStandardHelpOptions = true,
     description = "Manages Ashlar, replicated block storage. Start with 'status'.%n",
-    commandListHeading = "%nCommands:%n",
+    commandListHeading = "%nEveryday commands:%n",
     footer =
         "%nEvery command takes --help. The word order of kubectl works too, as in 'get volumes'.%n"
             + "The daemons are 'ashlar controller', 'ashlar node',"
             + " 'ashlar device-holder' and 'ashlar nfs-gateway'.",
     subcommands = {
       StatusCommand.class,
+      UsageCommand.class,
       TopCommand.class,
       EventsCommand.class,
       UiCommand.class,
+      RestoreCommand.class,
       VolumeCommands.class,
       SnapshotCommands.class,
       BranchCommand.class,
@@ -113,6 +119,7 @@ public final class Main {
 
   static CommandLine commandLine(Predicate<String> needed) {
     CommandLine root = CommandTree.of(Main.class, needed, Main::configure);
+    root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Overview::render);
     return root.setCommandName(Program.name())
         .setExecutionExceptionHandler(new FailureHandler())
         .setParameterExceptionHandler(new UsageErrors())

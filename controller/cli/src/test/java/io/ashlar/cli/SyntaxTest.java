@@ -123,7 +123,7 @@ final class SyntaxTest {
       textBlock =
           """
           volume clone a b, --from-volume
-          restore, volume history
+          undo, ashlar restore
           volume lsit, Did you mean 'list'?
           volme list, Did you mean 'volume'?
           get pods, kind of object

@@ -14,6 +14,7 @@ import io.ashlar.controller.protection.repository.BackupRecords;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.status.ControllerFindings;
 import io.ashlar.controller.status.Finding;
+import io.ashlar.controller.status.usage.UsageService;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.KeySources;
 import io.ashlar.model.NodeId;
@@ -94,6 +95,15 @@ final class IntegrationTasks implements AutoCloseable {
     backend
         .installationTasks()
         .forEach((name, task) -> periodic.every(Duration.ofSeconds(5), name, task));
+    UsageService usage = new UsageService(cluster);
+    periodic.every(
+        HOURLY,
+        "growth",
+        () -> {
+          if (leads.getAsBoolean() && cluster.nodes().hasFirstHeartbeats()) {
+            usage.sample();
+          }
+        });
     // After a restart, no CSI request may bring a token before it expires.
     periodic.every(HOURLY, "vault-tokens", () -> backend.namedSecrets().forEach(this::keepAlive));
   }

@@ -9,7 +9,13 @@ public enum Feature {
   NAMESPACE_OWNERS(9),
 
   /** The cluster keeps the keys of its repositories apart from the targets. */
-  REPOSITORY_KEY_COPIES(9);
+  REPOSITORY_KEY_COPIES(9),
+  /** The claims of one restore get their new volumes together. */
+  JOINT_REPLACEMENTS(9),
+  /** The cluster records how its data grows. */
+  GROWTH_HISTORY(9),
+  /** A schedule records a run that a user has requested. */
+  REQUESTED_RUNS(9);
 
   private final int level;
 

@@ -17,11 +17,12 @@ abstract class DefaultsScenario extends KubernetesScenario {
   final String chart = kube.top().resolve("deploy/helm/ashlar").toString();
 
   /** Also makes the namespace kubectl's default. */
-  final void installIn(String namespace) throws Exception {
+  final void installIn(String namespace, String... values) throws Exception {
     List<String> command =
         new ArrayList<>(
             List.of("install", "ashlar", chart, "--namespace", namespace, "--create-namespace"));
     forcedValues().forEach(it -> command.add("--set=" + it));
+    List.of(values).forEach(it -> command.add("--set=" + it));
     kube.helm(command.toArray(String[]::new));
     kube.kubectl("config", "set-context", "--current", "--namespace", namespace);
     installation.awaitReady();

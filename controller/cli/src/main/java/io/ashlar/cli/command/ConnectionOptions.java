@@ -5,6 +5,7 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.support.Failure;
 import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -51,8 +52,16 @@ public final class ConnectionOptions {
     return address;
   }
 
+  boolean usesKubernetes() {
+    return address.equals("kubernetes");
+  }
+
+  Optional<String> contextNamespace() throws Failure, InterruptedException {
+    return usesKubernetes() ? Optional.of(kubernetes.contextNamespace()) : Optional.empty();
+  }
+
   public Connection connect() throws Failure, InterruptedException {
-    if (address.equals("kubernetes")) {
+    if (usesKubernetes()) {
       return kubernetes.connect();
     }
     require(

@@ -1,6 +1,7 @@
 package io.ashlar.cli.command;
 
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.Kubeconfig;
 import io.ashlar.cli.support.Failure;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,10 @@ final class KubernetesOptions {
         .filter(it -> !it.getValue().isEmpty())
         .map(it -> it.getKey() + "=" + it.getValue())
         .toList();
+  }
+
+  String contextNamespace() throws Failure, InterruptedException {
+    return Kubeconfig.namespace(flags());
   }
 
   Connection connect() throws Failure, InterruptedException {

@@ -85,7 +85,7 @@ public final class NamespaceScope {
         applied = true;
       }
     }
-    if (applied || selects) {
+    if (applied || selects || command.userObject() instanceof ClaimSelection.User) {
       return;
     }
     List<ArgSpec> points = given.stream().filter(NamespaceScope::isPoint).toList();

@@ -14,6 +14,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,6 +69,16 @@ public abstract class Verb implements Callable<Integer> {
 
   protected final boolean isGiven(String option) {
     return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  /** The one of {@code -n}, or else of the kubeconfig. */
+  final Optional<String> namespace() throws Failure, InterruptedException {
+    String given = NamespaceScope.of(spec);
+    return given.isEmpty() ? server.contextNamespace() : Optional.of(given);
+  }
+
+  final boolean usesKubernetes() {
+    return server.usesKubernetes();
   }
 
   protected final Format format() {

@@ -59,6 +59,7 @@ public final class StatusView {
                     ByteSizes.text(capacity.freeBytes()),
                     ByteSizes.text(capacity.totalBytes()),
                     ByteSizes.text(capacity.provisionedBytes())));
+    capacity.roomBytes().ifPresent(it -> details.add("Room", UsageView.room(it)));
     if (capacity.reservedBytes().isPresent()) {
       details.add(
           "Used",

@@ -138,7 +138,7 @@ public final class ApiServer implements AutoCloseable {
         new SchedulesResource(backups.schedules()),
         new RestoresResource(context, new Restores(backups)),
         new MirrorsResource(new Restores(backups)),
-        new RestorePlansResource(context, new Restores(backups)),
+        new RestorePlansResource(context, backups),
         new FilesResource(backups.backups()),
         new ImagesResource(context, new Images(backups)));
   }

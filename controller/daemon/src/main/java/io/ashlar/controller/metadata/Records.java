@@ -297,4 +297,9 @@ public final class Records<T> {
     }
     return deleted;
   }
+
+  /** Other records in the same store. */
+  public <U> Records<U> beside(Collection other, Class<U> type) {
+    return new Records<>(store, other, type, levelReached);
+  }
 }

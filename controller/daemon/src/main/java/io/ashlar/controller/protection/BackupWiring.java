@@ -1,5 +1,6 @@
 package io.ashlar.controller.protection;
 
+import io.ashlar.controller.cluster.history.ClaimHistory;
 import io.ashlar.controller.cluster.tenancy.DataAccess;
 import io.ashlar.controller.protection.backup.BackupReconciler;
 import io.ashlar.controller.protection.backup.BackupSnapshots;
@@ -21,6 +22,7 @@ import io.ashlar.controller.protection.repository.TargetSync;
 import io.ashlar.controller.protection.restore.ClaimRestores;
 import io.ashlar.controller.protection.restore.DrillRunner;
 import io.ashlar.controller.protection.restore.NamespacePlanner;
+import io.ashlar.controller.protection.restore.PointPlanner;
 import io.ashlar.controller.protection.restore.RestoreReconciler;
 import io.ashlar.controller.protection.restore.RestoreToClaim;
 import io.ashlar.controller.protection.restore.SnapshotBackups;
@@ -45,6 +47,8 @@ import io.ashlar.controller.protection.standby.follow.MirrorMembers;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.status.health.BackupMetrics;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -178,14 +182,21 @@ public record BackupWiring(BackupContext context) {
     return new WriterAdmission(context.catalog(), context.histories());
   }
 
-  NamespacePlanner namespacePlanner(Predicate<VolumeRecord> bound) {
+  NamespacePlanner namespacePlanner(
+      Predicate<VolumeRecord> bound,
+      BiFunction<ClaimHistory, Optional<String>, ClaimHistory> visible) {
     return new NamespacePlanner(
         context.cluster(),
         context.catalog(),
         context.histories(),
         context.targets(),
         claimRestores(),
-        bound);
+        bound,
+        visible,
+        context
+            .services()
+            .claimObjects()
+            .map(it -> new PointPlanner(context.cluster(), it, context.services().rewinds())));
   }
 
   public ClaimRestores claimRestores() {

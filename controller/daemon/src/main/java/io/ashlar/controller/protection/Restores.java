@@ -1,6 +1,7 @@
 package io.ashlar.controller.protection;
 
 import io.ashlar.control.v1.JobStatus;
+import io.ashlar.controller.cluster.history.ClaimHistory;
 import io.ashlar.controller.protection.mirror.Mirrors;
 import io.ashlar.controller.protection.restore.NamespacePlan;
 import io.ashlar.controller.protection.restore.RestoreToClaim;
@@ -9,6 +10,8 @@ import io.ashlar.controller.state.BackupRecord;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.volume.VolumeRequest;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /** Requests about restores and standby volumes. The leader does the work. */
@@ -74,8 +77,12 @@ public record Restores(BackupContext context) {
 
   /**
    * @param bound whether a volume's recorded claim still exists
+   * @param visible narrows a history to what the caller may see, apart from the claim's volume
    */
-  public NamespacePlan plan(NamespacePlan.Request request, Predicate<VolumeRecord> bound) {
-    return context.wiring().namespacePlanner(bound).plan(request, context.deadline());
+  public NamespacePlan plan(
+      NamespacePlan.Request request,
+      Predicate<VolumeRecord> bound,
+      BiFunction<ClaimHistory, Optional<String>, ClaimHistory> visible) {
+    return context.wiring().namespacePlanner(bound, visible).plan(request, context.deadline());
   }
 }

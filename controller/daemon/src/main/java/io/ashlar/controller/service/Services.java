@@ -26,6 +26,7 @@ import io.ashlar.controller.volume.ClaimSource;
 import io.ashlar.controller.volume.TrashPolicy;
 import io.ashlar.controller.volume.VolumeService;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -148,7 +149,7 @@ public record Services(
   }
 
   public ReplaceService replacements() {
-    return new ReplaceService(cluster(), records, claimObjects());
+    return new ReplaceService(cluster(), records, claimObjects(), List.of());
   }
 
   /** Empty without an orchestrator. */

@@ -373,4 +373,10 @@ public record BackupRecord(
         nextCopies,
         nextNotes);
   }
+
+  /** Its name, without the suffix that tells the members of a group apart. */
+  public String groupName() {
+    String name = manifest.name();
+    return manifest.groupSize() > 1 ? name.replaceFirst("-[0-9a-f]{8}$", "") : name;
+  }
 }

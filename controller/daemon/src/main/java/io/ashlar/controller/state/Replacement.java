@@ -2,6 +2,8 @@ package io.ashlar.controller.state;
 
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeId;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -12,6 +14,7 @@ import java.util.Optional;
  * @param before the claim's binding, which the trash keeps with the displaced volume
  * @param after has the CSI source of the incoming volume
  * @param failure why the claim keeps its volume, or empty
+ * @param together the displaced volumes of all replacements that switch with this one, or empty
  */
 public record Replacement(
     @StoredAs("phase") Phase phase,
@@ -21,7 +24,12 @@ public record Replacement(
     @StoredAs("incoming") VolumeId incoming,
     @StoredAs("before") Binding before,
     @StoredAs("after") ClaimTemplate after,
-    @StoredAs("failure") String failure) {
+    @StoredAs("failure") String failure,
+    @StoredAs(value = "together", since = 9) List<VolumeId> together) {
+
+  public Replacement {
+    together = List.copyOf(Objects.requireNonNullElse(together, List.of()));
+  }
 
   public static final String STORE_RESTORED = "the metadata store was restored";
 
@@ -64,7 +72,7 @@ public record Replacement(
 
   public Replacement in(Phase next, long nowMillis) {
     return new Replacement(
-        next, requestedMillis, nowMillis, displaced, incoming, before, after, failure);
+        next, requestedMillis, nowMillis, displaced, incoming, before, after, failure, together);
   }
 
   public Replacement failed(String reason) {
@@ -76,12 +84,21 @@ public record Replacement(
         incoming,
         before,
         after,
-        reason);
+        reason,
+        together);
   }
 
   /** The switch that gives the claim its former volume back. */
   public Replacement reversed() {
     return new Replacement(
-        phase, requestedMillis, sinceMillis, incoming, displaced, before, before.claim(), failure);
+        phase,
+        requestedMillis,
+        sinceMillis,
+        incoming,
+        displaced,
+        before,
+        before.claim(),
+        failure,
+        together);
   }
 }

@@ -6,6 +6,7 @@ import io.ashlar.model.IndexReserve;
 import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The state of the cluster at a glance; status.yaml describes the fields.
@@ -28,7 +29,11 @@ public record Status(
   public record Nodes(int total, long reachable) {}
 
   public record Capacity(
-      long totalBytes, long freeBytes, long provisionedBytes, List<ClassCapacity> classes) {
+      long totalBytes,
+      long freeBytes,
+      long provisionedBytes,
+      List<ClassCapacity> classes,
+      Optional<Long> roomBytes) {
     @JsonProperty
     public long reservedBytes() {
       return IndexReserve.bytes(totalBytes, freeBytes);

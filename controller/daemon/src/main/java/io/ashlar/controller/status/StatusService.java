@@ -10,8 +10,10 @@ import io.ashlar.controller.directory.telemetry.NodeStats;
 import io.ashlar.controller.metadata.Records.Versioned;
 import io.ashlar.controller.node.Offer;
 import io.ashlar.controller.placement.space.Ledger;
+import io.ashlar.controller.placement.space.Room;
 import io.ashlar.controller.platform.FileSystemUse;
 import io.ashlar.controller.protection.BackupContext;
+import io.ashlar.controller.protection.repository.BackupRecords;
 import io.ashlar.controller.state.BackupRecord;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Share;
@@ -23,6 +25,7 @@ import io.ashlar.controller.volume.VolumeLookup;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.VolumeParameter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -174,7 +177,7 @@ public final class StatusService {
         volumes.isEmpty() ? "There are no volumes yet." : summary(findings, volumes),
         count(volumes),
         new Status.Nodes(0, 0),
-        new Status.Capacity(0, 0, 0, List.of()),
+        new Status.Capacity(0, 0, 0, List.of(), Optional.empty()),
         findings,
         null,
         List.copyOf(namespaces));
@@ -463,14 +466,31 @@ public final class StatusService {
     if (!volumes.isEmpty()) {
       return worst(findings) == Severity.WARNING
           ? "All replicas are in sync, but something needs attention."
-          : "Data is safe: all replicas are in sync.";
+          : "Data is safe: all replicas are in sync."
+              + (hasNoBackup(volumes) ? " Nothing is backed up." : "");
     }
     return UnrecordedReplicas.of(cluster).volumes() == 0
         ? "There are no volumes yet."
         : "The disks hold volumes that have no record.";
   }
 
-  private static Status.Capacity capacity(List<NodeStatus> nodes, List<VolumeRecord> volumes) {
+  /** Of the volumes that are not exempt, none has a good backup. */
+  private boolean hasNoBackup(List<VolumeFindings.Volume> volumes) {
+    Optional<BackupRecords> catalog =
+        backups.map(BackupContext::catalog).filter(BackupRecords::isLoaded);
+    List<VolumeRecord> wanting =
+        volumes.stream()
+            .flatMap(it -> cluster.cachedVolume(it.subject().id()).stream())
+            .filter(it -> !VolumeParameter.BACKUP_EXEMPT.isTrueIn(it.spec().settings()))
+            .toList();
+    return catalog.isPresent()
+        && !wanting.isEmpty()
+        && wanting.stream()
+            .flatMap(it -> catalog.get().ofVolume(it.id().value()).stream())
+            .noneMatch(BackupRecord::good);
+  }
+
+  private Status.Capacity capacity(List<NodeStatus> nodes, List<VolumeRecord> volumes) {
     List<PoolState> pools =
         nodes.stream()
             .filter(NodeStatus::reachable)
@@ -481,6 +501,7 @@ public final class StatusService {
         pools.stream().mapToLong(PoolState::totalBytes).sum(),
         pools.stream().mapToLong(PoolState::freeBytes).sum(),
         volumes.stream().mapToLong(it -> it.spec().sizeBytes() * it.replicas().size()).sum(),
-        DiskClassFindings.capacity(pools, volumes));
+        DiskClassFindings.capacity(pools, volumes),
+        Optional.of(Room.bytes(cluster.space().view().ledger())));
   }
 }

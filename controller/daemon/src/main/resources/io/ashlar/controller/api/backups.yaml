@@ -99,9 +99,9 @@ components:
     NewBackup:
       type: object
       additionalProperties: false
-      required: [name, target, volumes]
+      required: [name, volumes]
       properties:
         name: {type: string}
-        target: {type: string}
+        target: {type: string, description: By default the only one that is writable.}
         volumes: {type: array, items: {type: string}}
         full: {type: boolean}

@@ -69,6 +69,17 @@ paths:
           description: Success.
           content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /schedules/{name}/run:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: runSchedule
+      summary: Makes a run due now, beside the schedule's own times.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /drills:
     get:
       operationId: listDrills

@@ -8,6 +8,15 @@ paths:
           description: Success.
           content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /usage:
+    get:
+      operationId: getUsage
+      summary: The space of each namespace, how much more data fits, and when the cluster is full.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Usage"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /checklist:
     get:
       operationId: getChecklist
@@ -19,6 +28,28 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
+    Usage:
+      type: object
+      additionalProperties: false
+      required: [namespaces]
+      properties:
+        namespaces: {type: array, items: {$ref: "#/components/schemas/NamespaceUsage"}}
+        roomBytes: {type: integer, format: int64, description: "How much more data fits, after its copies and the space for a rebuild. Absent for a tenant."}
+        growthBytesPerDay: {type: integer, format: int64, description: "Over the last two weeks. Absent with less than three days of history."}
+        fullAt: {type: string, format: date-time, description: "When that growth has used up the room. Absent if that is over ten years away."}
+    NamespaceUsage:
+      type: object
+      additionalProperties: false
+      description: Sizes are those of one copy, after compression.
+      required: [name, claims, claimedBytes, usedBytes, snapshotBytes, trashBytes, backupBytes]
+      properties:
+        name: {type: string, description: Empty for volumes without a claim.}
+        claims: {type: integer}
+        claimedBytes: {type: integer, format: int64}
+        usedBytes: {type: integer, format: int64}
+        snapshotBytes: {type: integer, format: int64, description: What only snapshots hold.}
+        trashBytes: {type: integer, format: int64}
+        backupBytes: {type: integer, format: int64, description: "What the existing backups uploaded. A target also keeps the parts of expired backups that these still need."}
     Checklist:
       type: object
       additionalProperties: false
@@ -67,6 +98,7 @@ components:
       additionalProperties: false
       required: [totalBytes, freeBytes, provisionedBytes]
       properties:
+        roomBytes: {type: integer, format: int64, description: As in Usage.}
         totalBytes: {type: integer, description: "Of working pools on reachable nodes."}
         freeBytes: {type: integer}
         reservedBytes: {type: integer, description: "Held back for the index of future writes. The rest of what is not free is data."}

@@ -220,7 +220,10 @@ final class ClaimLife {
       Violation.require(
           point.id().equals(volume.value())
               || (!isPromisedInTrash()
-                  && ownTokens.contains(target.tokens.getOrDefault(point.id(), 0L))),
+                  && ownTokens.contains(
+                      point.kind() == RestorePoint.Kind.SNAPSHOT
+                          ? site.content(new VolumeId(point.volume())).tokenOf(point.number())
+                          : target.tokens.getOrDefault(point.id(), 0L))),
           "a namespace's restore takes other data: %s",
           point.describe());
     }

@@ -4,6 +4,7 @@ import io.ashlar.controller.csi.CsiBackups;
 import io.ashlar.controller.csi.CsiCalls;
 import io.ashlar.controller.metadata.ClusterStore;
 import io.ashlar.controller.protection.BackupContext;
+import io.ashlar.controller.protection.NamespaceRestore;
 import io.ashlar.controller.protection.Restores;
 import io.ashlar.controller.protection.backup.Backups;
 import io.ashlar.controller.protection.restore.NamespacePlan;
@@ -25,6 +26,7 @@ import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.model.LabelSelector;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -333,11 +335,42 @@ final class ModelSite {
             NAMESPACE,
             "",
             LabelSelector.parse(selector).orElseThrow(),
+            Set.of(),
             Set.of(excluded),
             "",
-            backupsOnly);
-    return get(() -> restores().plan(request, it -> world.kubernetes.bindings.containsKey(it.id())))
-        .steps();
+            backupsOnly,
+            Optional.empty(),
+            "",
+            "");
+    return get(() -> plan(request)).steps();
+  }
+
+  static NamespacePlan.Request restoreOf(
+      Set<String> only, Optional<Instant> time, String pointName, String into) {
+    return new NamespacePlan.Request(
+        NAMESPACE,
+        "",
+        LabelSelector.parse("").orElseThrow(),
+        only,
+        Set.of(),
+        "",
+        false,
+        time,
+        pointName,
+        into);
+  }
+
+  /** As {@code ashlar restore --yes --no-wait}. */
+  void restore(NamespacePlan.Request request) {
+    BackupContext own = backups();
+    BackupContext onKubernetes =
+        new BackupContext(own.services(), own.catalog(), own.channels(), workloads, own.events());
+    var _ = new NamespaceRestore(onKubernetes, request, "", "", _ -> Map.of()).begin(plan(request));
+  }
+
+  NamespacePlan plan(NamespacePlan.Request request) {
+    return restores()
+        .plan(request, it -> world.kubernetes.bindings.containsKey(it.id()), (all, _) -> all);
   }
 
   /** Starts a pod, unless one runs, and returns what it reads. */

@@ -450,6 +450,7 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
   @Override
   public ClaimClass claimClass(ClaimClass.Request request) {
-    return new ClaimClass(template(request.name()), Map.of());
+    return new ClaimClass(
+        template(request.name()).named(request.namespace(), request.name()), Map.of());
   }
 }

@@ -272,7 +272,8 @@ final class OperationsTest {
             VolumeKeys.newId("other", 1),
             binding,
             binding.claim(),
-            "");
+            "",
+            List.of());
     VolumeRecord pending = volume.rollingBack(target);
     RollbackJob job = new RollbackJob(0, 0, Attempt.ended("the last attempt failed"), false);
     return switch (stage) {

@@ -47,6 +47,7 @@ final class StoredSchemaTest {
     describe("schedule", ScheduleRecord.class, lines);
     describe("mirror", MirrorRecord.class, lines);
     describe("age", StoreAge.class, lines);
+    describe("growth", Class.forName("io.ashlar.controller.status.usage.Growth"), lines);
     describe("features", FeatureRecord.class, lines);
     describe(
         "key-copies", Class.forName("io.ashlar.controller.metadata.keys.KeyCopies$Saved"), lines);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.control.v1.Disk;
 import io.ashlar.model.NodeId;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class HostAndReserveTest {
@@ -29,8 +30,10 @@ final class HostAndReserveTest {
   void theIndexReserveOfAnEmptyPoolIsNoData() {
     long total = 3L << 30;
     long free = total / 270 * 256;
-    long reserved = new Status.Capacity(total, free, 0, List.of()).reservedBytes();
+    long reserved =
+        new Status.Capacity(total, free, 0, List.of(), Optional.empty()).reservedBytes();
     assertThat(total - free - reserved).isBetween(0L, 4096L);
-    assertThat(new Status.Capacity(total, 0, 0, List.of()).reservedBytes()).isZero();
+    assertThat(new Status.Capacity(total, 0, 0, List.of(), Optional.empty()).reservedBytes())
+        .isZero();
   }
 }

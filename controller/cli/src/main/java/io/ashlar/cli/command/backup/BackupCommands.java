@@ -9,6 +9,7 @@ import io.ashlar.cli.client.generated.Drill;
 import io.ashlar.cli.client.generated.NewBackup;
 import io.ashlar.cli.client.generated.Operations;
 import io.ashlar.cli.command.ClaimFilter;
+import io.ashlar.cli.command.ClaimSelection;
 import io.ashlar.cli.command.Confirmation;
 import io.ashlar.cli.command.JobVerb;
 import io.ashlar.cli.command.ListVerb;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -119,25 +121,21 @@ public final class BackupCommands {
       name = "create",
       mixinStandardHelpOptions = true,
       description = {
-        "Backs up a volume, or several at one instant.",
+        "Backs up the claims of a namespace, or the given volumes, at one instant.",
+        "Example: ashlar backup create -n shop",
         "Example: ashlar backup create monday --volume shop/data --target offsite"
       })
-  static final class Create extends JobVerb {
-    @Parameters(index = "0", paramLabel = "NAME", description = "A unique name.")
+  static final class Create extends JobVerb implements ClaimSelection.User {
+    @Parameters(
+        index = "0",
+        arity = "0..1",
+        paramLabel = "NAME",
+        description = "A unique name. Default: one with the time.")
     private String name;
 
-    @Option(
-        names = "--volume",
-        paramLabel = "VOLUME",
-        required = true,
-        description = "A name, id or NAMESPACE/CLAIM; repeat it for a group.")
-    private List<String> volumes;
+    @Mixin private ClaimSelection selection;
 
-    @Option(
-        names = "--target",
-        paramLabel = "NAME",
-        required = true,
-        description = "The backup target.")
+    @Option(names = "--target", paramLabel = "NAME", description = "Default: the only target.")
     private String target;
 
     @Option(
@@ -149,8 +147,14 @@ public final class BackupCommands {
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
+      name = Objects.requireNonNullElseGet(name, ClaimSelection::newName);
       NewBackup request =
-          NewBackup.builder().name(name).target(target).full(full).volumes(volumes).build();
+          NewBackup.builder()
+              .name(name)
+              .target(target)
+              .full(full)
+              .volumes(selection.volumes(api, this))
+              .build();
       List<Backup> backups = api.call(Operations.createBackups(request)).items();
       repeat.run(
           "backup " + backups.stream().map(Backup::id).toList(),
@@ -187,7 +191,7 @@ public final class BackupCommands {
         warnOfDamage(api, backup);
         results.add(backup);
       }
-      if (volumes.size() == 1) {
+      if (results.size() == 1) {
         print(results.getFirst(), VIEW);
       } else {
         printList(results, VIEW);
@@ -197,7 +201,9 @@ public final class BackupCommands {
     private void warnOfDamage(Api api, Backup backup) throws Failure, InterruptedException {
       long damaged =
           api
-              .all(Operations.listBackups().volume(backup.volumeId()).target(target), Backup::id)
+              .all(
+                  Operations.listBackups().volume(backup.volumeId()).target(backup.target()),
+                  Backup::id)
               .stream()
               .filter(BackupCommands::isDamaged)
               .count();

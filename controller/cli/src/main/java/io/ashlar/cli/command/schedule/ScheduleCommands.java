@@ -32,6 +32,7 @@ import picocli.CommandLine.Parameters;
       ScheduleCommands.Update.class,
       ScheduleCommands.Suspend.class,
       ScheduleCommands.Resume.class,
+      ScheduleCommands.Run.class,
       ScheduleCommands.Retry.class,
       ScheduleCommands.Expiring.class,
       ScheduleCommands.Expire.class,
@@ -71,6 +72,18 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
       mixinStandardHelpOptions = true,
       description = "Deletes a schedule. Its snapshots and backups stay.")
   static final class Delete extends Removal {}
+
+  @Command(
+      name = "run",
+      mixinStandardHelpOptions = true,
+      description =
+          "Starts a run now. Its snapshots or backups count towards the schedule's retention.")
+  static final class Run extends ObjectVerb {
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      print(api.call(Operations.runSchedule(name)), VIEW);
+    }
+  }
 
   @Command(
       name = "retry",

@@ -7,14 +7,15 @@ import io.ashlar.cli.client.generated.NewSnapshot;
 import io.ashlar.cli.client.generated.Operations;
 import io.ashlar.cli.client.generated.Snapshot;
 import io.ashlar.cli.command.ClaimFilter;
+import io.ashlar.cli.command.ClaimSelection;
 import io.ashlar.cli.command.ListVerb;
 import io.ashlar.cli.command.RepeatGuard;
 import io.ashlar.cli.command.Verb;
 import io.ashlar.cli.support.Failure;
 import io.ashlar.cli.view.SnapshotView;
 import io.ashlar.cli.view.View;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -87,25 +88,27 @@ public final class SnapshotCommands {
       name = "create",
       mixinStandardHelpOptions = true,
       description = {
-        "Takes a snapshot of a volume, attached or not.",
-        "With several volumes, the snapshots are mutually consistent.",
+        "Takes snapshots of the claims of a namespace, or of the given volumes, at one instant.",
+        "Example: ashlar snapshot create -n shop -l app=db",
         "Example: ashlar snapshot create before-upgrade --volume data --volume logs"
       })
-  static final class Create extends Verb {
-    @Parameters(paramLabel = "NAME", description = "A unique name for the snapshot.")
+  static final class Create extends Verb implements ClaimSelection.User {
+    @Parameters(
+        arity = "0..1",
+        paramLabel = "NAME",
+        description = "A unique name. Default: one with the time.")
     private String name;
 
-    @Option(
-        names = "--volume",
-        paramLabel = "VOLUME",
-        required = true,
-        description = "A volume's name, id or NAMESPACE/CLAIM; may be repeated.")
-    private List<String> volumes = new ArrayList<>();
+    @Mixin private ClaimSelection selection;
+
+    private List<String> volumes;
 
     @Mixin private RepeatGuard repeat;
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
+      name = Objects.requireNonNullElseGet(name, ClaimSelection::newName);
+      volumes = selection.volumes(api, this);
       SortedSet<String> ids = new TreeSet<>();
       for (String volume : volumes) {
         ids.add(api.call(Operations.getVolume(volume)).id());

@@ -146,9 +146,9 @@ public final class UsageErrors implements IParameterExceptionHandler {
           "To clone a volume, run 'ashlar volume create NEW --from-volume VOLUME'.";
       case "snapshot restore" ->
           "To copy a snapshot, run 'ashlar volume create NEW --from-snapshot SNAPSHOT'.";
-      case "restore", "recover", "undo", "volume restore", "volume undelete" ->
-          "'ashlar volume history NAMESPACE/CLAIM' lists what can be restored, and"
-              + " docs/get-data-back.md says how.";
+      case "recover", "undo", "volume restore", "volume undelete" ->
+          "'ashlar restore NAMESPACE/CLAIM' gets data back, and 'ashlar volume history' lists what"
+              + " there is.";
       case "volume expand", "volume grow" ->
           "Raise the claim's request, or use 'ashlar volume resize'.";
       case "schedule create", "mirror create", "backup target create", "backup target add" ->

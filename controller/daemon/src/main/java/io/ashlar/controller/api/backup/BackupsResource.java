@@ -120,12 +120,13 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
     require(wanted.volumes() != null && !wanted.volumes().contains(null), "volumes are required");
     List<VolumeRecord> volumes =
         wanted.volumes().stream().map(api.lookup()::require).map(Versioned::value).toList();
-    backups.targets().requireAvailable(wanted.target());
+    String target = wanted.target() == null ? backups.targets().onlyWritable() : wanted.target();
+    backups.targets().requireAvailable(target);
     List<BackupRecord> created =
         backups.create(
             new Backups.Request(
                 wanted.name(),
-                wanted.target(),
+                target,
                 volumes,
                 "",
                 new BackupRecord.Options(wanted.full(), false)));

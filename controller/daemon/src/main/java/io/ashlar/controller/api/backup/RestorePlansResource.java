@@ -1,56 +1,57 @@
 package io.ashlar.controller.api.backup;
 
 import io.ashlar.controller.api.context.ApiServices;
+import io.ashlar.controller.api.context.Scope;
 import io.ashlar.controller.api.http.AuditLog;
 import io.ashlar.controller.api.http.Json;
 import io.ashlar.controller.api.http.Resource;
-import io.ashlar.controller.cluster.history.RestorePoint;
 import io.ashlar.controller.cluster.request.Checks;
+import io.ashlar.controller.cluster.tenancy.DataRoute;
+import io.ashlar.controller.protection.BackupContext;
+import io.ashlar.controller.protection.NamespaceRestore;
 import io.ashlar.controller.protection.Restores;
 import io.ashlar.controller.protection.restore.NamespacePlan;
+import io.ashlar.controller.protection.restore.NamespacePlan.Step;
+import io.ashlar.controller.protection.restore.RestoreTime;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.status.operation.Operation;
 import io.ashlar.controller.volume.VolumeLookup;
-import io.ashlar.labels.ClaimMetadata;
 import io.ashlar.model.LabelSelector;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code /restore-plans}. restore-plans.yaml says what the fields mean. */
-public record RestorePlansResource(ApiServices api, Restores restores) implements Resource {
+/** {@code /restore-plans} and {@code /restore-runs}. restore-plans.yaml describes the fields. */
+public record RestorePlansResource(ApiServices api, BackupContext backups) implements Resource {
 
   private record Wanted(
       String namespace,
       String target,
       String selector,
+      List<String> claims,
       List<String> exclude,
       String cluster,
-      boolean backupsOnly) {}
+      boolean backupsOnly,
+      String at,
+      String timeZone,
+      String into) {}
 
-  private record PlanJson(List<StepJson> claims, List<String> warnings) {}
+  private record NewRun(
+      Wanted request, String fingerprint, String storageClass, String keySecret) {}
 
-  private record StepJson(
-      String name,
-      String action,
-      Optional<String> source,
-      Optional<String> time,
-      Optional<String> storageClass,
-      String message) {
+  private record RunJson(List<BegunJson> claims) {}
 
-    static StepJson of(NamespacePlan.Step step) {
-      return new StepJson(
-          step.claim(),
-          step.action().name().toLowerCase(Locale.ROOT),
-          step.point().map(RestorePoint::id),
-          step.point().map(it -> BackupJson.time(it.millis())),
-          step.metadata().map(ClaimMetadata::storageClass).filter(it -> !it.isEmpty()),
-          step.message());
-    }
-  }
+  private record BegunJson(
+      String name, String action, String volumeId, Optional<String> operation) {}
 
   @Override
   public String name() {
@@ -58,28 +59,87 @@ public record RestorePlansResource(ApiServices api, Restores restores) implement
   }
 
   @Override
-  public List<Resource.Route> routes() {
+  public List<Route> routes() {
     return List.of(
-        new Resource.Route(
-            HandlerType.POST, "/restore-plans", "the restore was not planned", this::plan));
+        new Route(HandlerType.POST, "/restore-plans", "the restore was not planned", this::plan)
+            .alsoForTenants(),
+        new Route(HandlerType.POST, "/restore-runs", "the restore was not started", this::run)
+            .alsoForTenants());
   }
 
   private void plan(Context exchange) {
     NamespacePlan.Request request = request(Json.read(exchange, Wanted.class));
-    VolumeLookup lookup = api.lookup();
-    NamespacePlan plan = restores.plan(request, it -> lookup.claim(it).isPresent());
+    NamespacePlan plan = plan(request, Scope.of(exchange));
     AuditLog.noteRoutine(exchange);
+    Json.respond(exchange, 200, Json.TYPE, RestorePlanJson.of(plan, request, backups));
+  }
+
+  private NamespacePlan plan(NamespacePlan.Request request, Scope scope) {
+    scope.authorize(
+        request.isInPlace() ? DataRoute.RESTORE : DataRoute.BRANCH,
+        request.namespace(),
+        request.destination());
+    VolumeLookup lookup = api.lookup();
+    return new Restores(backups).plan(request, it -> lookup.claim(it).isPresent(), scope::visible);
+  }
+
+  private void run(Context exchange) {
+    NewRun wanted = Json.read(exchange, NewRun.class);
+    if (wanted.request() == null || wanted.fingerprint() == null) {
+      throw Checks.invalid("give the request and the fingerprint of the plan");
+    }
+    Scope scope = Scope.of(exchange);
+    String keySecret = Objects.toString(wanted.keySecret(), "");
+    scope.requireAdminFor(!keySecret.isEmpty(), "a key Secret");
+    NamespacePlan.Request request = request(wanted.request());
+    NamespacePlan plan = plan(request, scope);
+    RestorePlanJson.requireConfirmed(plan, wanted.fingerprint());
+    AuditLog.noteName(exchange, "namespace", request.namespace());
+    NamespaceRestore restore =
+        new NamespaceRestore(
+            backups,
+            request,
+            Objects.toString(wanted.storageClass(), ""),
+            keySecret,
+            this::secretsOf);
     Json.respond(
         exchange,
         200,
         Json.TYPE,
-        new PlanJson(plan.steps().stream().map(StepJson::of).toList(), plan.warnings()));
+        new RunJson(restore.begin(plan).stream().map(this::json).toList()));
   }
 
-  private static NamespacePlan.Request request(Wanted wanted) {
-    String namespace = Objects.toString(wanted.namespace(), "");
-    if (!namespace.matches("[a-z0-9][-a-z0-9]{0,62}")) {
-      throw Checks.invalid("invalid namespace '%s': expected a name such as shop", namespace);
+  private Map<String, String> secretsOf(VolumeRecord volume) {
+    return api.claims()
+        .filter(_ -> volume.key().isPresent() && volume.visible())
+        .map(it -> it.stageSecrets(volume.id()))
+        .orElse(Map.of());
+  }
+
+  private BegunJson json(NamespaceRestore.Begun begun) {
+    Step step = begun.step();
+    Operation.Kind kind =
+        step.action() == NamespacePlan.Action.REWIND
+            ? Operation.Kind.REWIND
+            : Operation.Kind.REPLACE;
+    return new BegunJson(
+        step.claim(),
+        RestorePlanJson.word(step.action()),
+        begun.volume().id().value(),
+        step.displacesData()
+            ? Optional.of(api.operations().begun(begun.volume(), kind).id())
+            : Optional.empty());
+  }
+
+  private NamespacePlan.Request request(Wanted wanted) {
+    String namespace = namespace(wanted.namespace());
+    String into = Objects.toString(wanted.into(), "");
+    String at = Objects.toString(wanted.at(), "").strip();
+    Instant now = Instant.ofEpochMilli(api.cluster().platform().epochMillis());
+    Optional<Instant> time =
+        at.isEmpty() ? Optional.empty() : RestoreTime.parse(at, zone(wanted.timeZone()), now);
+    if (into.equals(namespace)) {
+      throw Checks.invalid("'into' must be another namespace: leave it out to restore in place");
     }
     return new NamespacePlan.Request(
         namespace,
@@ -89,11 +149,35 @@ public record RestorePlansResource(ApiServices api, Restores restores) implement
                 () ->
                     Checks.invalid(
                         "invalid selector '%s': use the syntax of kubectl -l", wanted.selector())),
-        Stream.ofNullable(wanted.exclude())
-            .flatMap(List::stream)
-            .map(it -> Objects.toString(it, "").replace(namespace + "/", ""))
-            .collect(Collectors.toSet()),
+        names(wanted.claims(), namespace),
+        names(wanted.exclude(), namespace),
         Objects.toString(wanted.cluster(), ""),
-        wanted.backupsOnly());
+        wanted.backupsOnly(),
+        time,
+        time.isPresent() ? "" : at,
+        into.isEmpty() ? "" : namespace(into));
+  }
+
+  private static String namespace(String name) {
+    if (name == null || !name.matches("[a-z0-9][-a-z0-9]{0,62}")) {
+      throw Checks.invalid(
+          "invalid namespace '%s': expected a name such as shop", Objects.toString(name, ""));
+    }
+    return name;
+  }
+
+  private static ZoneId zone(String name) {
+    try {
+      return ZoneId.of(Objects.toString(name, "UTC"));
+    } catch (DateTimeException unknown) {
+      throw Checks.invalid("unknown time zone '%s': expected one such as Europe/Berlin", name);
+    }
+  }
+
+  private static Set<String> names(List<String> claims, String namespace) {
+    return Stream.ofNullable(claims)
+        .flatMap(List::stream)
+        .map(it -> Objects.toString(it, "").replace(namespace + "/", ""))
+        .collect(Collectors.toSet());
   }
 }

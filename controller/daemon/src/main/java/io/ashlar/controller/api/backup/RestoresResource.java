@@ -104,7 +104,7 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
     VolumeRequest request =
         VolumeRequests.blank(
             wanted.name() == null && wanted.claim() != null
-                ? toClaim.volumeName(backup, claim)
+                ? toClaim.volumeName(backup.id(), claim)
                 : wanted.name(),
             requireNonNullElse(wanted.sizeBytes(), backup.manifest().snapshot().sizeBytes()),
             fileSystem.isEmpty() ? VolumeJson.RAW : fileSystem,

@@ -122,6 +122,11 @@ public record SchedulesResource(Schedules schedules) implements Resource {
             "the run was not repeated",
             exchange -> respond(exchange, schedules.retry(exchange.pathParam("name")))),
         new Route(
+            HandlerType.POST,
+            "/schedules/{name}/run",
+            "the run was not started",
+            exchange -> respond(exchange, schedules.run(exchange.pathParam("name")))),
+        new Route(
             HandlerType.DELETE, "/schedules/{name}", "the schedule was not deleted", this::delete));
   }
 

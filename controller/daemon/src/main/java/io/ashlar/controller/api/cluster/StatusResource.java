@@ -5,9 +5,11 @@ import io.ashlar.controller.api.context.Scope;
 import io.ashlar.controller.api.http.Json;
 import io.ashlar.controller.api.http.Requests;
 import io.ashlar.controller.api.http.Resource;
+import io.ashlar.controller.state.BackupRecord;
 import io.ashlar.controller.status.ChecklistService;
 import io.ashlar.controller.status.Status;
 import io.ashlar.controller.status.StatusService;
+import io.ashlar.controller.status.usage.UsageService;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.util.List;
@@ -25,6 +27,8 @@ public record StatusResource(ApiServices context) implements Resource {
     return List.of(
         new Resource.Route(
             HandlerType.GET, "/checklist", "the checklist was not read", this::checklist),
+        new Resource.Route(HandlerType.GET, "/usage", "the usage was not read", this::usage)
+            .alsoForTenants(),
         new Resource.Route(HandlerType.GET, "/status", "the status was not read", this::get)
             .alsoForTenants());
   }
@@ -40,6 +44,22 @@ public record StatusResource(ApiServices context) implements Resource {
             context.backups(),
             context.keyCopies());
     Json.respond(exchange, 200, Json.TYPE, service.check());
+  }
+
+  private void usage(Context exchange) {
+    Requests.requireOnly(exchange, Set.of());
+    Scope scope = Scope.of(exchange);
+    UsageService usage = new UsageService(context.cluster());
+    List<BackupRecord> backups =
+        context.backups().stream()
+            .flatMap(it -> it.backups().list().stream())
+            .filter(scope::sees)
+            .toList();
+    Json.respond(
+        exchange,
+        200,
+        Json.TYPE,
+        scope.isTenant() ? usage.of(scope::sees, backups) : usage.ofCluster(backups));
   }
 
   private void get(Context exchange) {

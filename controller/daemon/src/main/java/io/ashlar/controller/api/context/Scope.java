@@ -242,6 +242,17 @@ public final class Scope {
     }
   }
 
+  /** The same for all claims of a namespace. */
+  public void authorize(DataRoute way, String from, String to) {
+    if (!seesNamespace(from)) {
+      throw new RefusedException(
+          RefusedException.Kind.NOT_FOUND, "namespace '%s' has no volumes or backups", from);
+    }
+    if (isTenant()) {
+      DataAccess.authorize(way, caller, from, Optional.of(to));
+    }
+  }
+
   /** As {@link #backup}, for a request that returns the data in it. */
   public BackupRecord backupData(String reference) {
     BackupRecord backup = backup(reference);

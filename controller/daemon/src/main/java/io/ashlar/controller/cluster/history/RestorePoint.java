@@ -3,9 +3,11 @@ package io.ashlar.controller.cluster.history;
 import io.ashlar.backup.Lineage;
 import io.ashlar.controller.state.BackupRecord;
 import io.ashlar.controller.state.SnapshotIds;
+import io.ashlar.controller.state.SnapshotTerms;
 import io.ashlar.controller.state.TrashEntry;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.model.VolumeId;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
@@ -73,6 +75,14 @@ public record RestorePoint(
   /** That of its volume's lineage when the backup was made; 0 for other points. */
   public long sequence() {
     return backup.flatMap(it -> it.manifest().lineage()).map(Lineage::sequence).orElse(0L);
+  }
+
+  /** The name that the user gave: without the suffix that tells the members of a group apart. */
+  public String groupName() {
+    if (backup.isEmpty()) {
+      return name.replace(SnapshotTerms.memberName("", new VolumeId(volume)), "");
+    }
+    return backup.get().groupName();
   }
 
   /** A snapshot that exists only for a backup or a standby. */

@@ -36,7 +36,7 @@ record RestoreAction(NamespaceData data, OperationSpec.Restore spec) implements 
       return new Plan(List.of(volume), volume, "", 0);
     }
     BackupRecord backup = data.backup(spec.backup());
-    return new Plan(List.of(), backup.id(), toClaim().volumeName(backup, claim()), 0);
+    return new Plan(List.of(), backup.id(), toClaim().volumeName(backup.id(), claim()), 0);
   }
 
   private String claim() {

@@ -2,6 +2,7 @@ package io.ashlar.controller.protection.branch;
 
 import io.ashlar.controller.state.ClaimDocuments;
 import io.ashlar.controller.state.ClaimTemplate;
+import io.ashlar.labels.ClaimMetadata;
 import io.ashlar.model.VolumeParameter;
 import java.time.Instant;
 import java.util.Map;
@@ -9,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Derives a branch's claim from the original. Pure. */
-final class BranchClaims {
+public final class BranchClaims {
   private static final String HELM_NAMESPACE = "meta.helm.sh/release-namespace";
 
   private BranchClaims() {}
@@ -26,6 +27,19 @@ final class BranchClaims {
         inherited(original.labels()),
         annotations,
         original.keySecret());
+  }
+
+  /** Gives a claim in another namespace the metadata that a branch of the original would have. */
+  public static ClaimTemplate labelledAs(ClaimTemplate claim, ClaimMetadata original) {
+    Map<String, String> annotations = inherited(original.annotations());
+    annotations.replace(HELM_NAMESPACE, claim.namespace());
+    return new ClaimTemplate(
+        claim.namespace(),
+        claim.name(),
+        claim.persistentVolume(),
+        inherited(original.labels()),
+        annotations,
+        claim.keySecret());
   }
 
   /**

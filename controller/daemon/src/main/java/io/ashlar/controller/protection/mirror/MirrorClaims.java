@@ -91,7 +91,11 @@ public record MirrorClaims(
   private static RestoreToClaim.Wanted wanted(
       MirrorSpec spec, String member, Optional<BackupRecord> backup) {
     return new RestoreToClaim.Wanted(
-        spec.namespace() + "/" + member, spec.storageClass(), spec.keySecret(), backup);
+        spec.namespace() + "/" + member,
+        spec.storageClass(),
+        spec.keySecret(),
+        backup,
+        Optional.empty());
   }
 
   /** Refuses if {@link #bind} would, as far as that can be known. */

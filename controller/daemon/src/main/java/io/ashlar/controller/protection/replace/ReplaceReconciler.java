@@ -173,6 +173,10 @@ public final class ReplaceReconciler {
     holds.requireNoMigration(volume.value(), Exclusion.Request.REPLACE);
     // The switch also deletes pods that only wait.
     holds.requireDeletablePods(volume.value());
+    Optional<String> others = new JointReplacement(cluster, state).waitingFor();
+    if (others.isPresent()) {
+      return VolumeHolds.waitFor(others.get());
+    }
     if (state.phase() == Replacement.Phase.WAITING) {
       claims.requireRebindable(state, incoming.spec().sizeBytes());
       return advance(volume, state.in(Replacement.Phase.STOPPING, now()));

@@ -21,6 +21,8 @@ import io.ashlar.controller.state.TrashEntry;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.volume.ClaimName;
+import io.ashlar.model.Feature;
+import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,18 @@ import java.util.function.UnaryOperator;
  * work.
  */
 public record ReplaceService(
-    Cluster cluster, VolumeRecords records, Optional<ClaimObjects> claims) {
+    Cluster cluster,
+    VolumeRecords records,
+    Optional<ClaimObjects> claims,
+    List<VolumeId> together) {
+
+  /** For replacements of these volumes that must take effect together. */
+  public ReplaceService together(List<VolumeId> displaced) {
+    boolean joint = displaced.size() > 1 && cluster.volumes().allows(Feature.JOINT_REPLACEMENTS);
+    return new ReplaceService(
+        cluster, records, claims, joint ? displaced.stream().sorted().toList() : List.of());
+  }
+
   /** The volume that the claim has now. */
   public VolumeRecord volumeOf(ClaimName claim) {
     return claims
@@ -129,7 +142,8 @@ public record ReplaceService(
             incoming.id(),
             before,
             after.withoutMetadata(),
-            "");
+            "",
+            together);
     if (RestoreChanges.unfinished(incoming).isEmpty()) {
       new VolumeHolds(cluster, claims).requireIncoming(incoming);
     }

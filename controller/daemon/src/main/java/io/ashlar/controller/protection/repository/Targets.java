@@ -188,6 +188,21 @@ public final class Targets {
     }
   }
 
+  /** The name of the only target that takes backups. */
+  public String onlyWritable() {
+    List<String> names =
+        list().stream().filter(it -> !it.value().spec().readOnly()).map(Versioned::key).toList();
+    if (names.size() != 1) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "%s",
+          names.isEmpty()
+              ? "there is no writable backup target: add one with 'ashlar backup target set'"
+              : "there are several backup targets: choose one of " + String.join(", ", names));
+    }
+    return names.getFirst();
+  }
+
   public void requireAvailable(String name) {
     TargetRecord target = get(name).value();
     if (target.pending()) {

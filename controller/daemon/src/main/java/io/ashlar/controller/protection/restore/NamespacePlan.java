@@ -3,34 +3,71 @@ package io.ashlar.controller.protection.restore;
 import io.ashlar.controller.cluster.history.RestorePoint;
 import io.ashlar.labels.ClaimMetadata;
 import io.ashlar.model.LabelSelector;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What brings each claim of a namespace back. restore-plans.yaml says what the fields mean. */
-public record NamespacePlan(List<Step> steps, List<String> warnings) {
+/**
+ * What brings each claim of a namespace back. restore-plans.yaml says what the fields mean.
+ *
+ * @param rewinds the steps with that action, by the rewind that carries them out
+ */
+public record NamespacePlan(List<Step> steps, List<String> warnings, List<List<Step>> rewinds) {
 
   /**
+   * @param only the names of the wanted claims; empty for all
    * @param cluster whose data is wanted after a fork, or empty
+   * @param pointName of the wanted snapshot or backup, or empty
+   * @param into another namespace, or empty
    */
   public record Request(
       String namespace,
       String target,
       LabelSelector selector,
+      Set<String> only,
       Set<String> excluded,
       String cluster,
-      boolean backupsOnly) {}
+      boolean backupsOnly,
+      Optional<Instant> time,
+      String pointName,
+      String into) {
+
+    public boolean isInPlace() {
+      return into.isEmpty();
+    }
+
+    public String destination() {
+      return isInPlace() ? namespace : into;
+    }
+
+    /** Otherwise only what is missing, or came back empty, gets its newest data. */
+    boolean choosesPoints() {
+      return time.isPresent() || !pointName.isEmpty() || !isInPlace();
+    }
+  }
 
   public enum Action {
     BACKUP,
     TRASH,
+    COPY,
     REPLACE,
+    REWIND,
     KEEP,
-    BLOCKED
+    BLOCKED;
+
+    /** The one that makes a new claim from this point. */
+    static Action creating(RestorePoint point) {
+      return switch (point.kind()) {
+        case BACKUP -> BACKUP;
+        case SNAPSHOT -> COPY;
+        case TRASH, VOLUME -> TRASH;
+      };
+    }
   }
 
   /**
-   * @param point present for BACKUP, TRASH and REPLACE
+   * @param point present unless the action is KEEP or BLOCKED
    */
   public record Step(
       String claim,
@@ -41,6 +78,16 @@ public record NamespacePlan(List<Step> steps, List<String> warnings) {
 
     public static Step blocked(String claim, String why) {
       return new Step(claim, Action.BLOCKED, Optional.empty(), Optional.empty(), why);
+    }
+
+    /** The volumes that hold the points of these steps. */
+    public static List<String> volumesOf(List<Step> steps) {
+      return steps.stream().map(it -> it.point.orElseThrow().volume()).toList();
+    }
+
+    /** Whether it restarts the claim's pods, and sets the present data aside. */
+    public boolean displacesData() {
+      return action == Action.REPLACE || action == Action.REWIND;
     }
   }
 }

@@ -3,10 +3,12 @@ package io.ashlar.controller.protection.restore;
 import com.google.common.collect.Sets;
 import io.ashlar.controller.cluster.Cluster;
 import io.ashlar.controller.cluster.history.Branch;
+import io.ashlar.controller.cluster.history.ClaimHistory;
 import io.ashlar.controller.cluster.history.EmptyStarts;
 import io.ashlar.controller.cluster.history.Histories;
 import io.ashlar.controller.cluster.history.RestorePoint;
 import io.ashlar.controller.cluster.location.Locations;
+import io.ashlar.controller.cluster.request.Checks;
 import io.ashlar.controller.cluster.request.Deadline;
 import io.ashlar.controller.metadata.Records.Versioned;
 import io.ashlar.controller.protection.repository.BackupRecords;
@@ -23,11 +25,13 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.volume.ClaimName;
 import io.ashlar.labels.ClaimMetadata;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -40,16 +44,20 @@ public record NamespacePlanner(
     Histories histories,
     Targets targets,
     ClaimRestores claimRestores,
-    Predicate<VolumeRecord> bound) {
+    Predicate<VolumeRecord> bound,
+    BiFunction<ClaimHistory, Optional<String>, ClaimHistory> visible,
+    Optional<PointPlanner> points) {
 
   public NamespacePlan plan(Request request, Deadline deadline) {
-    List<String> warnings = awaitListings(request, deadline);
+    Set<String> unavailable = new HashSet<>();
+    List<String> warnings = awaitListings(request, unavailable, deadline);
     String namespace = request.namespace();
     // Of all namespaces, because a group is usable only if it is complete.
     List<Versioned<BackupRecord>> stored =
         catalog.backups.listFor("manifest", namespace).stream()
             .filter(it -> request.target().isEmpty() || it.value().isIn(request.target()))
             .map(it -> Locations.seenFrom(it, request.target()))
+            .filter(it -> !unavailable.contains(it.value().target()))
             .toList();
     List<BackupRecord> all = stored.stream().map(Versioned::value).toList();
     Map<String, List<Versioned<BackupRecord>>> backups =
@@ -60,35 +68,66 @@ public record NamespacePlanner(
             .filter(it -> it.visible() || !request.backupsOnly())
             .collect(Collectors.groupingBy(Histories::claimOf));
     Set<String> restored = claimRestores.restoredBackups();
-    List<Step> steps = new ArrayList<>();
+    List<ClaimChoice> choices = new ArrayList<>();
     for (String claim : new TreeSet<>(Sets.union(backups.keySet(), volumes.keySet()))) {
       if (claim.startsWith(namespace + "/")) {
+        List<VolumeRecord> own = volumes.getOrDefault(claim, List.of());
         ClaimChoice choice =
             new ClaimChoice(
                 new ClaimName(namespace, claim.substring(namespace.length() + 1)),
-                histories.of(
-                    claim,
-                    volumes.getOrDefault(claim, List.of()),
-                    backups.getOrDefault(claim, List.of())),
+                visible.apply(
+                    histories.of(claim, own, backups.getOrDefault(claim, List.of())),
+                    own.stream()
+                        .filter(it -> it.visible() && bound.test(it))
+                        .map(it -> it.id().value())
+                        .findFirst()),
                 all,
                 restored,
                 Set.of(request.target()),
                 false);
         if (isSelected(choice, request)) {
-          steps.add(step(choice, request));
+          choices.add(choice);
           newerElsewhere(claim, request.target()).ifPresent(warnings::add);
         }
       }
     }
-    if (steps.isEmpty()) {
+    for (String wanted : new TreeSet<>(request.only())) {
+      if (choices.stream().noneMatch(it -> it.claim().name().equals(wanted))) {
+        throw new RefusedException(
+            Kind.NOT_FOUND,
+            "claim %s/%s has no data here: see 'ashlar backup list' and 'ashlar trash list'",
+            namespace,
+            wanted);
+      }
+    }
+    if (choices.isEmpty()) {
       throw new RefusedException(
           Kind.NOT_FOUND,
           "no selected claim of namespace '%s' has a backup or is in the trash: see 'ashlar backup"
               + " list' and 'ashlar backup target list'",
           namespace);
     }
+    NamespacePlan plan =
+        request.choosesPoints()
+            ? atPoints(request, choices)
+            : new NamespacePlan(
+                choices.stream().map(it -> step(it, request)).toList(), List.of(), List.of());
+    warnings.addAll(plan.warnings());
     return new NamespacePlan(
-        steps.stream().map(it -> unlessRivalled(it, steps)).toList(), warnings);
+        plan.steps().stream().map(it -> unlessRivalled(it, plan.steps())).toList(),
+        warnings,
+        plan.rewinds());
+  }
+
+  private NamespacePlan atPoints(Request request, List<ClaimChoice> choices) {
+    choices.forEach(claimRestores::requireRecorded);
+    return points
+        .orElseThrow(
+            () ->
+                Checks.invalid(
+                    "there are no claims without Kubernetes: use 'ashlar volume rewind' or 'ashlar"
+                        + " backup restore'"))
+        .plan(request, choices);
   }
 
   private Optional<String> newerElsewhere(String claim, String target) {
@@ -102,8 +141,12 @@ public record NamespacePlanner(
                     .formatted(claim, it.id(), it.target()));
   }
 
-  /** Returns a warning for each target with unreadable backups. */
-  private List<String> awaitListings(Request request, Deadline deadline) {
+  /**
+   * Returns a warning for each target with unreadable backups.
+   *
+   * @param unavailable receives the targets that the plan must do without
+   */
+  private List<String> awaitListings(Request request, Set<String> unavailable, Deadline deadline) {
     List<String> warnings = new ArrayList<>();
     List<String> names =
         request.target().isEmpty()
@@ -113,6 +156,14 @@ public record NamespacePlanner(
         .awaitListings(names, "namespace/" + request.namespace(), deadline)
         .forEach(
             (name, target) -> {
+              if (!target.available() && request.choosesPoints()) {
+                // The plan shows the age of its choice, and a snapshot must not depend on a bucket.
+                unavailable.add(name);
+                warnings.add(
+                    "Backup target '%s' is unavailable, and may have nearer points: %s"
+                        .formatted(name, target.message()));
+                return;
+              }
               if (!target.available()) {
                 throw new RefusedException(
                     Kind.WRONG_STATE,
@@ -136,6 +187,7 @@ public record NamespacePlanner(
     Optional<ClaimMetadata> metadata =
         heads.stream().flatMap(it -> metadataOf(it, it.points().getLast()).stream()).findFirst();
     return !request.excluded().contains(choice.claim().name())
+        && (request.only().isEmpty() || request.only().contains(choice.claim().name()))
         && choice.history().branches().stream()
             .flatMap(it -> it.points().stream())
             .anyMatch(it -> it.kind() != RestorePoint.Kind.SNAPSHOT)
@@ -143,7 +195,7 @@ public record NamespacePlanner(
         && request.selector().matches(key -> metadata.map(it -> it.labels().get(key)));
   }
 
-  private static Optional<ClaimMetadata> metadataOf(Branch branch, RestorePoint point) {
+  static Optional<ClaimMetadata> metadataOf(Branch branch, RestorePoint point) {
     return point
         .backup()
         .map(it -> it.manifest().volume().claimMetadata())
@@ -233,9 +285,7 @@ public record NamespacePlanner(
         request.cluster().isEmpty()
             ? choice.newest().orElseThrow()
             : choice.chosen(request.cluster());
-    if (point.kind() == RestorePoint.Kind.SNAPSHOT) {
-      throw choice.undecided(point.describe() + " is newer than its backups");
-    }
+
     if (point.backup().filter(it -> hasLeftItsNamespace(choice, it)).isPresent()) {
       throw choice.undecided(
           "later backups of its group lack it, so it was probably deleted on purpose");
@@ -244,7 +294,7 @@ public record NamespacePlanner(
         metadataOf(choice.history().branch(point.volume()).orElseThrow(), point);
     return new Step(
         choice.claim().name(),
-        point.backup().isPresent() ? Action.BACKUP : Action.TRASH,
+        Action.creating(point),
         Optional.of(point),
         metadata,
         choice
@@ -257,7 +307,7 @@ public record NamespacePlanner(
   }
 
   /** A group that goes on only in other namespaces says nothing about this claim. */
-  private static boolean hasLeftItsNamespace(ClaimChoice choice, BackupRecord backup) {
+  static boolean hasLeftItsNamespace(ClaimChoice choice, BackupRecord backup) {
     return choice.hasLeftItsGroup(
         backup, it -> it.manifest().volume().namespace().equals(choice.claim().namespace()));
   }

@@ -9,6 +9,7 @@ import io.ashlar.controller.cluster.tenancy.DataAccess;
 import io.ashlar.controller.platform.ClaimObjects;
 import io.ashlar.controller.platform.orchestrator.BackupEnvironment;
 import io.ashlar.controller.platform.orchestrator.ClaimClass;
+import io.ashlar.controller.protection.branch.BranchClaims;
 import io.ashlar.controller.protection.repository.Manifests;
 import io.ashlar.controller.protection.restore.volume.RestoreVolumes;
 import io.ashlar.controller.state.BackupRecord;
@@ -19,6 +20,7 @@ import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.volume.VolumeRequest;
+import io.ashlar.labels.ClaimMetadata;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -36,16 +38,18 @@ public record RestoreToClaim(
     VolumeRecords records,
     BackupEnvironment environment,
     Optional<ClaimObjects> objects) {
+  static final String NAME_PREFIX = "restored-";
+
   private static final Pattern CLAIM =
       Pattern.compile("([a-z0-9][-a-z0-9]{0,62})[/:]([a-z0-9][-.a-z0-9]{0,252})");
 
   /** The name of the volume, if the request gives none. The same for a repeated request. */
-  public String volumeName(BackupRecord backup, String claim) {
+  public String volumeName(String pointId, String claim) {
     return IntStream.iterate(0, turn -> turn + 1)
         .mapToObj(
             turn ->
-                "restored-"
-                    + VolumeKeys.ofName(backup.id() + " " + claim.replace(':', '/') + " " + turn))
+                NAME_PREFIX
+                    + VolumeKeys.ofName(pointId + " " + claim.replace(':', '/') + " " + turn))
         .filter(
             name ->
                 records.findByIdOrName(name).filter(it -> hasLostItsClaim(it.value())).isEmpty())
@@ -74,10 +78,7 @@ public record RestoreToClaim(
       String keySecret) {
     return create(
         request,
-        claim,
-        storageClass,
-        keySecret,
-        Optional.of(backup),
+        new Wanted(claim, storageClass, keySecret, Optional.of(backup), Optional.empty()),
         inClass -> restores.create(inClass, backup, standby, keySecret));
   }
 
@@ -88,23 +89,20 @@ public record RestoreToClaim(
       String storageClass,
       String keySecret,
       Function<VolumeRequest, VolumeRecord> creator) {
-    return create(request, claim, storageClass, keySecret, Optional.empty(), creator);
+    return create(
+        request,
+        new Wanted(claim, storageClass, keySecret, Optional.empty(), Optional.empty()),
+        creator);
   }
 
-  private VolumeRecord create(
-      VolumeRequest request,
-      String claim,
-      String storageClass,
-      String keySecret,
-      Optional<BackupRecord> backup,
-      Function<VolumeRequest, VolumeRecord> creator) {
-    Wanted wanted = new Wanted(claim, storageClass, keySecret, backup);
+  public VolumeRecord create(
+      VolumeRequest request, Wanted wanted, Function<VolumeRequest, VolumeRecord> creator) {
     ClaimClass chosen = classOf(request.name(), request.uses().getFirst(), wanted);
     ParameterLocks.requireKeptInClass(chosen.parameters(), request.parameters());
     ClaimObjects claims = objects.orElseThrow();
     new DataAccess(objects)
         .admitNewClaim(chosen.template(), request.name(), request.size().requiredBytes());
-    VolumeRecord volume = creator.apply(inClass(request, chosen, backup));
+    VolumeRecord volume = creator.apply(inClass(request, chosen, wanted.backup()));
     claims.bind(chosen.template(), volume);
     return volume;
   }
@@ -114,9 +112,17 @@ public record RestoreToClaim(
    *
    * @param claim NAMESPACE/NAME
    * @param backup describes the original claim
+   * @param former the claim of the same name whose labels and annotations it gets
    */
   public record Wanted(
-      String claim, String storageClass, String keySecret, Optional<BackupRecord> backup) {}
+      String claim,
+      String storageClass,
+      String keySecret,
+      Optional<BackupRecord> backup,
+      Optional<Former> former) {}
+
+  /** A claim as it was recorded. */
+  public record Former(String namespace, ClaimMetadata metadata) {}
 
   /** The request for a volume that gets its claim later. Creates nothing. */
   public VolumeRequest inClass(VolumeRequest request, Wanted wanted) {
@@ -149,6 +155,7 @@ public record RestoreToClaim(
         name.matches(),
         "invalid claim '%s': expected NAMESPACE/NAME, such as shop/data",
         wanted.claim());
+    Optional<Former> returning = wanted.former().filter(it -> it.namespace().equals(name.group(1)));
     ClaimClass chosen =
         environment.claimClass(
             new ClaimClass.Request(
@@ -158,7 +165,16 @@ public record RestoreToClaim(
                 volumeName,
                 use,
                 wanted.keySecret(),
-                wanted.backup().flatMap(it -> OriginalClaim.of(it, wanted.claim()))));
+                returning
+                    .map(it -> new OriginalClaim(it.metadata()))
+                    .or(
+                        () ->
+                            wanted.backup().flatMap(it -> OriginalClaim.of(it, wanted.claim())))));
+    if (wanted.former().isPresent() && returning.isEmpty()) {
+      return new ClaimClass(
+          BranchClaims.labelledAs(chosen.template(), wanted.former().get().metadata()),
+          chosen.parameters());
+    }
     if (wanted.backup().isEmpty()) {
       return chosen;
     }

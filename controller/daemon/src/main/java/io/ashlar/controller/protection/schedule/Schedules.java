@@ -23,6 +23,7 @@ import io.ashlar.controller.state.backup.RetentionState;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.labels.ClaimMetadata;
+import io.ashlar.model.Feature;
 import io.ashlar.model.VolumeId;
 import java.util.HashMap;
 import java.util.List;
@@ -132,6 +133,29 @@ public final class Schedules {
                               "schedule '%s' is suspended or invalid, or has not run: correct it"
                                   + " with 'ashlar schedule update'",
                               name));
+            })
+        .orElseGet(() -> get(name));
+  }
+
+  /** Makes a run due now. Requests that come before it has begun share it. */
+  public Versioned<ScheduleRecord> run(String name) {
+    if (!records().allows(Feature.REQUESTED_RUNS)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "this needs feature level %d: finish the upgrade, or use 'ashlar backup create'",
+          Feature.REQUESTED_RUNS.level());
+    }
+    return records()
+        .update(
+            get(name).key(),
+            now -> {
+              if (now.dueMillis().isEmpty()) {
+                throw new RefusedException(
+                    Kind.WRONG_STATE,
+                    "schedule '%s' is suspended or invalid: resume or correct it first",
+                    name);
+              }
+              return now.requested(cluster.platform().epochMillis());
             })
         .orElseGet(() -> get(name));
   }

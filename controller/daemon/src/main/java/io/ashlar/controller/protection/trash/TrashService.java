@@ -122,6 +122,12 @@ public final class TrashService {
 
   /** The same, if {@code once} admits it for the displaced volume. */
   public VolumeRecord replace(String volumeId, Optional<String> as, Once once) {
+    return replace(volumeId, as, once, new ReplaceService(cluster, records, claims, List.of()));
+  }
+
+  /** The same, as one of several replacements. */
+  public VolumeRecord replace(
+      String volumeId, Optional<String> as, Once once, ReplaceService replacements) {
     VolumeRecord volume = trashed(volumeId);
     ClaimTemplate claim =
         claimFor(volume, as)
@@ -130,7 +136,7 @@ public final class TrashService {
                     Checks.invalid(
                         "volume '%s' had no claim: restore it without replacing one",
                         volume.spec().name()));
-    ReplaceService replacements = new ReplaceService(cluster, records, claims);
+
     return replacements.begin(
         replacements.volumeOf(new ClaimName(claim.namespace(), claim.name())), volume, claim, once);
   }

@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * @param message what went wrong in the last run
  * @param deletedMillis by volume id, when the leader first saw that a volume with snapshots or
  *     backups of this schedule was deleted
+ * @param requestedMillis when a run is due that a user has asked for; a run up to then ends it
  */
 public record ScheduleRecord(
     @StoredAs("spec") ScheduleSpec spec,
@@ -23,8 +24,13 @@ public record ScheduleRecord(
     @StoredAs(value = "lastRun", omitEmpty = true) String lastRun,
     @StoredAs(value = "message", omitEmpty = true) String message,
     @StoredAs(value = "deletedMillis", omitEmpty = true) Map<String, Long> deletedMillis,
-    @StoredAs(value = "retention", omitEmpty = true) Optional<RetentionState> retention) {
+    @StoredAs(value = "retention", omitEmpty = true) Optional<RetentionState> retention,
+    @StoredAs(value = "requestedMillis", since = 9) Optional<Long> requestedMillis) {
+
   public ScheduleRecord {
+    long since = requireNonNullElse(sinceMillis, 0L);
+    requestedMillis =
+        requireNonNullElse(requestedMillis, Optional.<Long>empty()).filter(it -> it > since);
     lastRun = requireNonNullElse(lastRun, "");
     message = requireNonNullElse(message, "");
     sinceMillis = requireNonNullElse(sinceMillis, 0L);
@@ -38,7 +44,7 @@ public record ScheduleRecord(
       String lastRun,
       String message,
       Map<String, Long> deletedMillis) {
-    this(spec, sinceMillis, lastRun, message, deletedMillis, Optional.empty());
+    this(spec, sinceMillis, lastRun, message, deletedMillis, Optional.empty(), Optional.empty());
   }
 
   public ScheduleRecord(ScheduleSpec spec, Long sinceMillis, String lastRun, String message) {
@@ -47,11 +53,19 @@ public record ScheduleRecord(
 
   public ScheduleRecord withRetention(RetentionState next) {
     return new ScheduleRecord(
-        spec, sinceMillis, lastRun, message, deletedMillis, Optional.of(next));
+        spec, sinceMillis, lastRun, message, deletedMillis, Optional.of(next), requestedMillis);
   }
 
   public ScheduleRecord withDeleted(Map<String, Long> next) {
-    return new ScheduleRecord(spec, sinceMillis, lastRun, message, next, retention);
+    return new ScheduleRecord(
+        spec, sinceMillis, lastRun, message, next, retention, requestedMillis);
+  }
+
+  /** Runs are named by the second, so this one is due after that of the last. */
+  public ScheduleRecord requested(long nowMillis) {
+    long due = requestedMillis.orElse(Math.max(nowMillis, (sinceMillis / 1000 + 1) * 1000));
+    return new ScheduleRecord(
+        spec, sinceMillis, lastRun, message, deletedMillis, retention, Optional.of(due));
   }
 
   public static ScheduleRecord of(ScheduleSpec spec) {
@@ -59,15 +73,17 @@ public record ScheduleRecord(
   }
 
   public ScheduleRecord with(ScheduleSpec next) {
-    return new ScheduleRecord(next, sinceMillis, lastRun, "", deletedMillis, retention);
+    return new ScheduleRecord(
+        next, sinceMillis, lastRun, "", deletedMillis, retention, requestedMillis);
   }
 
   public ScheduleRecord withMessage(String next) {
-    return new ScheduleRecord(spec, sinceMillis, lastRun, next, deletedMillis, retention);
+    return new ScheduleRecord(
+        spec, sinceMillis, lastRun, next, deletedMillis, retention, requestedMillis);
   }
 
   public ScheduleRecord countingFrom(long millis) {
-    return new ScheduleRecord(spec, millis, lastRun, "", deletedMillis, retention);
+    return new ScheduleRecord(spec, millis, lastRun, "", deletedMillis, retention, requestedMillis);
   }
 
   public ScheduleRecord ran(long nowMillis) {
@@ -77,7 +93,8 @@ public record ScheduleRecord(
         Instant.ofEpochMilli(nowMillis).truncatedTo(ChronoUnit.SECONDS).toString(),
         message,
         deletedMillis,
-        retention);
+        retention,
+        requestedMillis);
   }
 
   /** The last time of the schedule that has passed; empty unless it is active and has run. */
@@ -103,7 +120,9 @@ public record ScheduleRecord(
       spec.validate();
       return sinceMillis == 0 || spec.suspend()
           ? Optional.empty()
-          : Optional.of(spec.times().nextMillis(sinceMillis));
+          : Optional.of(
+              Math.min(
+                  spec.times().nextMillis(sinceMillis), requestedMillis.orElse(Long.MAX_VALUE)));
     } catch (IllegalArgumentException invalid) {
       return Optional.empty();
     }

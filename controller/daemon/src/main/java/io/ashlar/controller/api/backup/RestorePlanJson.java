@@ -1,0 +1,111 @@
+package io.ashlar.controller.api.backup;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.cluster.history.RestorePoint;
+import io.ashlar.controller.protection.BackupContext;
+import io.ashlar.controller.protection.repository.BackupRecords;
+import io.ashlar.controller.protection.restore.NamespacePlan;
+import io.ashlar.controller.protection.restore.NamespacePlan.Step;
+import io.ashlar.controller.service.Services;
+import io.ashlar.controller.state.BackupRecord;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.volume.ClaimName;
+import io.ashlar.labels.ClaimMetadata;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A restore's plan with its consequences. restore-plans.yaml describes the fields. */
+record RestorePlanJson(
+    List<StepJson> claims, List<String> warnings, Optional<String> time, String fingerprint) {
+
+  record StepJson(
+      String name,
+      String action,
+      Optional<String> source,
+      Optional<String> sourceKind,
+      Optional<String> sourceName,
+      Optional<String> time,
+      Optional<String> storageClass,
+      String message,
+      List<String> pods,
+      long downloadBytes) {}
+
+  static RestorePlanJson of(
+      NamespacePlan plan, NamespacePlan.Request request, BackupContext backups) {
+    return new RestorePlanJson(
+        plan.steps().stream().map(it -> json(it, request, backups)).toList(),
+        plan.warnings(),
+        request.time().map(Instant::toString),
+        changes(plan).collect(Collectors.joining(" ")));
+  }
+
+  /** Each change as one word. A step that has been carried out since is no longer among them. */
+  private static Stream<String> changes(NamespacePlan plan) {
+    return plan.steps().stream()
+        .filter(it -> it.point().isPresent())
+        .map(it -> it.claim() + ":" + word(it.action()) + ":" + it.point().orElseThrow().id());
+  }
+
+  static void requireConfirmed(NamespacePlan plan, String fingerprint) {
+    if (!changes(plan).allMatch(List.of(fingerprint.split(" "))::contains)) {
+      throw new RefusedException(
+          RefusedException.Kind.CONFLICT,
+          "the claims or their restore points have changed since the plan: plan it again");
+    }
+  }
+
+  static String word(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static StepJson json(Step step, NamespacePlan.Request request, BackupContext backups) {
+    return new StepJson(
+        step.claim(),
+        word(step.action()),
+        step.point().map(RestorePoint::id),
+        step.point().map(it -> word(it.kind())),
+        step.point().map(RestorePoint::groupName),
+        step.point().map(it -> BackupJson.time(it.millis())),
+        step.metadata().map(ClaimMetadata::storageClass).filter(it -> !it.isEmpty()),
+        step.message(),
+        step.displacesData()
+            ? pods(new ClaimName(request.namespace(), step.claim()), backups.services())
+            : List.of(),
+        step.point()
+            .flatMap(RestorePoint::backup)
+            .map(it -> downloadBytes(it, backups.catalog()))
+            .orElse(0L));
+  }
+
+  private static List<String> pods(ClaimName claim, Services services) {
+    return services
+        .claimObjects()
+        .map(it -> it.usersOf(services.replacements().volumeOf(claim)).pods())
+        .orElse(List.of());
+  }
+
+  /** An upper bound: what the backup and its ancestors uploaded, or else the volume's size. */
+  private static long downloadBytes(BackupRecord backup, BackupRecords catalog) {
+    Map<String, Manifest.Content> contents = new HashMap<>();
+    catalog
+        .ofVolume(backup.volumeId())
+        .forEach(it -> contents.put(it.id(), it.manifest().content()));
+    long sizeBytes = backup.manifest().snapshot().sizeBytes();
+    long bytes = 0;
+    for (Manifest.Content each = backup.manifest().content();
+        each != null;
+        each = contents.remove(each.parent())) {
+      bytes += each.storedBytes();
+      if (each.parent().isEmpty()) {
+        return Math.min(bytes, sizeBytes);
+      }
+    }
+    return sizeBytes;
+  }
+}
