@@ -171,7 +171,7 @@ final class RollingUpgradeTest {
     String module = machine.equals(CONTROLLER) ? CONTROLLER : "node";
     assertThat(Path.of("/proc/" + cluster.daemon(machine) + "/cmdline"))
         .content()
-        .contains(tree + "/" + module + "/target/");
+        .containsAnyOf(tree + "/" + module + "/target/", tree + "/" + module + "/daemon/target/");
     assertHealthy(machine + " runs " + (tree.equals(release) ? "the release" : "this checkout"));
   }
 
