@@ -502,7 +502,7 @@ kind: CustomResourceDefinition
 metadata:
   name: ashlaroperations.ashlar.io
   annotations:
-    ashlar.io/definition-revision: "1"
+    ashlar.io/definition-revision: "2"
 spec:
   group: ashlar.io
   scope: Namespaced
@@ -632,6 +632,32 @@ spec:
                       rule: has(self.backup) != has(self.trashed)
                     - message: storageClass applies only to a backup
                       rule: has(self.backup) || !has(self.storageClass)
+                restoreClaims:
+                  description: "Restores claims from the best of their snapshots, the trash and their backups."
+                  properties:
+                    at:
+                      description: "A snapshot, a backup, or a time with its zone. Without it, only the claims that are missing or came back empty get their newest data."
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                    claims:
+                      description: "Claims of this namespace. Default: all."
+                      items:
+                        type: string
+                      maxItems: 64
+                      minItems: 1
+                      type: array
+                    into:
+                      description: "Another namespace that gets the claims. It must exist. Default: in place."
+                      maxLength: 63
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                      type: string
+                    selector:
+                      description: Only the claims that had these labels.
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                  type: object
                 rewind:
                   description: "Rewinds claims in place, and restarts their pods."
                   properties:
@@ -665,14 +691,14 @@ spec:
               x-kubernetes-validations:
                 - message: "an operation cannot be changed: create another one"
                   rule: self == oldSelf
-                - message: "give exactly one of rewind, replace, restore and branch"
-                  rule: "[has(self.rewind), has(self.replace), has(self.restore), has(self.branch)].exists_one(it, it)"
+                - message: "give exactly one of rewind, replace, restore, restoreClaims and branch"
+                  rule: "[has(self.rewind), has(self.replace), has(self.restore), has(self.restoreClaims), has(self.branch)].exists_one(it, it)"
                 - message: "requestedAt must be the present time, as 'date -u +%FT%TZ' prints it. It keeps the operation from running twice"
                   rule: "has(self.requestedAt) && self.requestedAt.matches('^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]{8,18}(Z|[-+][0-9]{2}:[0-9]{2})$')"
             status:
               properties:
                 action:
-                  description: "rewind, replace, restore or branch."
+                  description: "rewind, replace, restore, restoreClaims or branch."
                   type: string
                 conditions:
                   description: Finished is True after any outcome. Succeeded is True or False once the outcome is known.
@@ -718,7 +744,7 @@ kind: CustomResourceDefinition
 metadata:
   name: ashlarschedulepolicies.ashlar.io
   annotations:
-    ashlar.io/definition-revision: "1"
+    ashlar.io/definition-revision: "2"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -747,12 +773,17 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: What the claim schedules of some namespaces may do. A schedule runs if one policy for its namespace allows all of it. A namespace without a policy gets the defaults.
+          description: What the tenants of some namespaces may snapshot and back up. A schedule runs if one policy for its namespace allows all of it. A namespace without a policy gets the defaults.
           required:
             - spec
           properties:
             spec:
               properties:
+                maxBackups:
+                  description: "How many backups of a claim tenants may keep, apart from those of schedules. Default: 20."
+                  maximum: 1000.0
+                  minimum: 0.0
+                  type: integer
                 maxKeep:
                   description: "The largest sum of keep and its tiers in one schedule. Default: 100."
                   maximum: 900.0
@@ -761,6 +792,11 @@ spec:
                 maxSchedules:
                   description: "How many schedules each namespace may have. Default: 5."
                   maximum: 100.0
+                  minimum: 0.0
+                  type: integer
+                maxSnapshots:
+                  description: "How many snapshots a claim may have, apart from those of schedules, before a tenant gets no further one. Default: 100."
+                  maximum: 1000.0
                   minimum: 0.0
                   type: integer
                 minInterval:
@@ -775,7 +811,7 @@ spec:
                   minItems: 1
                   type: array
                 targets:
-                  description: "The backup targets that they may use. Default: none."
+                  description: "The backup targets that they may use. Default: none for schedules, and the only writable target for single backups."
                   items:
                     type: string
                   maxItems: 100
@@ -2921,25 +2957,46 @@ spec:
         " has neither the admin role nor the right to update persistentvolumeclaims in namespace " + request.namespace
       reason: Forbidden
     - expression: >-
-        !has(object.spec.branch) || variables.admin ||
+        !object.spec.?branch.?into.hasValue() || variables.admin ||
         authorizer.group("").resource("pods").namespace(request.namespace).check("create").allowed()
       messageExpression: >-
         "user " + request.userInfo.username +
         " has neither the admin role nor the right to create pods in namespace " + request.namespace
       reason: Forbidden
     - expression: >-
-        !has(object.spec.branch) || variables.admin ||
+        !object.spec.?branch.?into.hasValue() || variables.admin ||
         authorizer.group("").resource("persistentvolumeclaims").namespace(object.spec.branch.into).check("create").allowed()
       messageExpression: >-
         "user " + request.userInfo.username +
         " has neither the admin role nor the right to create persistentvolumeclaims in namespace " + object.spec.branch.into
       reason: Forbidden
     - expression: >-
-        !has(object.spec.branch) || variables.admin ||
+        !object.spec.?branch.?into.hasValue() || variables.admin ||
         authorizer.group("").resource("persistentvolumeclaims").namespace(object.spec.branch.into).check("update").allowed()
       messageExpression: >-
         "user " + request.userInfo.username +
         " has neither the admin role nor the right to update persistentvolumeclaims in namespace " + object.spec.branch.into
+      reason: Forbidden
+    - expression: >-
+        !object.spec.?restoreClaims.?into.hasValue() || variables.admin ||
+        authorizer.group("").resource("pods").namespace(request.namespace).check("create").allowed()
+      messageExpression: >-
+        "user " + request.userInfo.username +
+        " has neither the admin role nor the right to create pods in namespace " + request.namespace
+      reason: Forbidden
+    - expression: >-
+        !object.spec.?restoreClaims.?into.hasValue() || variables.admin ||
+        authorizer.group("").resource("persistentvolumeclaims").namespace(object.spec.restoreClaims.into).check("create").allowed()
+      messageExpression: >-
+        "user " + request.userInfo.username +
+        " has neither the admin role nor the right to create persistentvolumeclaims in namespace " + object.spec.restoreClaims.into
+      reason: Forbidden
+    - expression: >-
+        !object.spec.?restoreClaims.?into.hasValue() || variables.admin ||
+        authorizer.group("").resource("persistentvolumeclaims").namespace(object.spec.restoreClaims.into).check("update").allowed()
+      messageExpression: >-
+        "user " + request.userInfo.username +
+        " has neither the admin role nor the right to update persistentvolumeclaims in namespace " + object.spec.restoreClaims.into
       reason: Forbidden
 ---
 # Source: ashlar/templates/drain-guard.yaml

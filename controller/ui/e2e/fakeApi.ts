@@ -171,6 +171,20 @@ export async function serveFakeApi(page: Page, size: number): Promise<void> {
     ...BACKUP_OBJECTS,
     "/cluster": { version: "0.2.0" },
     "/status": statusOf(nodes, volumes),
+    "/usage": {
+      namespaces: sources.slice(0, 12).map(({ claim }, index) => ({
+        name: claim?.namespace ?? "",
+        claims: 50,
+        claimedBytes: 500 * GIB,
+        usedBytes: 20 * index * GIB,
+        snapshotBytes: 30 * GIB,
+        trashBytes: (index % 3) * 10 * GIB,
+        backupBytes: 90 * GIB,
+      })),
+      roomBytes: 900 * GIB,
+      growthBytesPerDay: 10 * GIB,
+      fullAt: minutesAgo(-90 * 1440),
+    } satisfies Schemas["Usage"],
     "/checklist": {
       items: [
         {

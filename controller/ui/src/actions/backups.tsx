@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { change, path, requireUnused } from "../api/client";
-import { useBackupTargets, useIdentity } from "../api/queries";
+import { useBackupTargets, useIdentity, useIsTenant } from "../api/queries";
 import type { Backup, Schemas, Volume } from "../api/types";
 import { Loaded } from "../components/Loaded";
 import { Notice } from "../components/Notice";
@@ -13,7 +13,10 @@ import { NameField } from "./NameField";
 
 /** The form field "target", with the writable targets. */
 export function useTargetField(preferred?: string) {
+  const tenant = useIsTenant();
   const query = useBackupTargets();
+  if (tenant)
+    return { targetField: <Field name="target" label="Target" hint="Empty for the only one." />, noTarget: false };
   const targets = query.data?.filter((target) => !target.spec.readOnly) ?? [];
   const targetField = (
     <Loaded query={query}>
@@ -41,14 +44,18 @@ export function useTargetField(preferred?: string) {
 export function BackUp({ volume, name, target }: { volume: Volume; name?: string; target?: string }) {
   const { targetField, noTarget } = useTargetField(target);
   const run = async (field: (name: string) => string) => {
-    const backup: Schemas["NewBackup"] = { name: field("name"), target: field("target"), volumes: [volume.id] };
+    const backup: Schemas["NewBackup"] = {
+      name: field("name"),
+      target: field("target") || undefined,
+      volumes: [volume.id],
+    };
     await requireUnused("/backups", backup.name);
     await change("POST", "/backups", backup);
     location.hash = href("backups");
     return `Started backup ${backup.name}`;
   };
   return (
-    <ActionDialog title={`Back up ${displayName(volume)}`} verb="Back up" disabled={noTarget} run={run}>
+    <ActionDialog title={`Back up ${displayName(volume)}`} verb="Back up" selfService disabled={noTarget} run={run}>
       <NameField suggestion={name ?? suggestName(volume, timestamp(new Date()))} />
       {targetField}
     </ActionDialog>
@@ -131,7 +138,14 @@ export function DeleteBackup({ backup }: { backup: Backup }) {
     return `Deleting backup ${backup.name}`;
   };
   return (
-    <ActionDialog title={`Delete ${backup.name}`} verb="Delete backup" destructive confirmation={backup.name} run={run}>
+    <ActionDialog
+      title={`Delete ${backup.name}`}
+      verb="Delete backup"
+      selfService
+      destructive
+      confirmation={backup.name}
+      run={run}
+    >
       <p>
         This permanently deletes the backup of {displayName(backupSource(backup))} from {backup.target}. Other backups
         stay restorable.

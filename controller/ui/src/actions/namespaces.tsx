@@ -1,5 +1,6 @@
 import { useMutation } from "@tanstack/preact-query";
 import { change, explain } from "../api/client";
+import { useIsTenant } from "../api/queries";
 import type { Schemas } from "../api/types";
 import { Badge } from "../components/Badge";
 import { ErrorNotice, Notice } from "../components/Notice";
@@ -52,6 +53,7 @@ function PlannedClaim({ claim: { name, action, time, message } }: { claim: Claim
 }
 
 export function RestoreNamespace() {
+  const tenant = useIsTenant();
   const plan = useMutation({ networkMode: "always", mutationFn: requestPlan });
   const { namespace = "", claims = [], warnings = [] } = plan.data ?? {};
   const missing = claims.filter(({ action }) => action !== "keep");
@@ -80,6 +82,7 @@ export function RestoreNamespace() {
     <ActionDialog
       title="Restore a namespace"
       verb="Restore claims"
+      selfService
       disabled={blocked || missing.length === 0}
       run={run}
     >
@@ -95,7 +98,7 @@ export function RestoreNamespace() {
           <Field name="cluster" label="From cluster" hint="Its ID, if several clusters have backed the claims up." />
           <Check name="backupsOnly" label="Backups only: ignore newer data in the trash and in snapshots" />
           <Field name="storageClass" label="StorageClass" hint="Empty for the class that each claim had." />
-          <KeySecretField />
+          {!tenant && <KeySecretField />}
         </MoreFields>
       </div>
       <div class="row">

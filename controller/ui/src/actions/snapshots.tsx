@@ -30,7 +30,7 @@ export function DeleteSnapshot({ snapshot }: { snapshot: Snapshot }) {
     return `Deleted snapshot ${snapshot.name}`;
   };
   return (
-    <ActionDialog title={`Delete ${snapshot.name}`} verb="Delete snapshot" destructive run={run}>
+    <ActionDialog title={`Delete ${snapshot.name}`} verb="Delete snapshot" selfService destructive run={run}>
       <p>This cannot be undone. Its clones are not affected. If a VolumeSnapshot refers to it, delete that instead.</p>
     </ActionDialog>
   );

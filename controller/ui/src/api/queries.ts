@@ -51,7 +51,7 @@ async function whoami(): Promise<Identity> {
     code: "forbidden",
     title: "No access",
     detail: `The user ${identity.user} has no role in Ashlar, and no rights on the claims of a namespace that has volumes`,
-    remedy: "Ask an administrator for the viewer or admin role",
+    remedy: "Ask for the role edit in your namespace, or for the viewer or admin role",
   });
 }
 
@@ -75,6 +75,8 @@ export const useCluster = () =>
     enabled: !useIsTenant(),
   });
 export const useStatus = () => useObject<Status>("/status");
+export const useUsage = () =>
+  useQuery({ queryKey: ["/usage"], queryFn: () => get<Schemas["Usage"]>("/usage"), refetchInterval: 30_000 });
 export const useRebuild = (lost: string[]) =>
   useObject<Rebuild>(`/what-if?${new URLSearchParams({ nodes: lost.join() })}`);
 export const useNodes = () =>
@@ -85,7 +87,12 @@ export const useSnapshots = (volume?: string) => useList<Snapshot>("/snapshots",
 export const useHistory = (id: string) => useObject<Schemas["History"]>(path`/volumes/${id}/history`);
 export const useBackups = () => useList<Backup>("/backups");
 export const useBackup = (id: string) => useObject<Backup>(path`/backups/${id}`);
-export const useBackupTargets = () => useList<Schemas["BackupTarget"]>("/backup-targets");
+export const useBackupTargets = () =>
+  useQuery({
+    queryKey: ["/backup-targets"],
+    queryFn: () => list<Schemas["BackupTarget"]>("/backup-targets"),
+    enabled: !useIsTenant(),
+  });
 export const useSchedules = () => useList<Schemas["Schedule"]>("/schedules");
 export const useMirrors = () => useList<Schemas["Mirror"]>("/mirrors");
 export const useRestores = () => useList<Schemas["Restore"]>("/restores");

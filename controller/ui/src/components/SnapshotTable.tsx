@@ -44,7 +44,7 @@ const COLUMNS: Column<Snapshot>[] = [
     cell: (snapshot) => (
       <div class="row">
         <ActionButton opens={<CloneSnapshot snapshot={snapshot} />}>Clone</ActionButton>
-        <ActionButton kind="danger" opens={<DeleteSnapshot snapshot={snapshot} />}>
+        <ActionButton selfService kind="danger" opens={<DeleteSnapshot snapshot={snapshot} />}>
           Delete
         </ActionButton>
       </div>

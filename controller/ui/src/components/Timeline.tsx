@@ -74,7 +74,7 @@ function Actions({ volume, moment }: { volume: Volume; moment: Moment }) {
           </ActionButton>
         )}
         <ActionButton opens={<CloneSnapshot snapshot={snapshot} />}>Clone</ActionButton>
-        <ActionButton kind="danger" opens={<DeleteSnapshot snapshot={snapshot} />}>
+        <ActionButton selfService kind="danger" opens={<DeleteSnapshot snapshot={snapshot} />}>
           Delete
         </ActionButton>
       </div>

@@ -81,7 +81,7 @@ const COLUMNS: Column<Backup>[] = [
           </>
         )}
         {backup.state !== "deleting" && (
-          <ActionButton kind="danger" opens={<DeleteBackup backup={backup} />}>
+          <ActionButton selfService kind="danger" opens={<DeleteBackup backup={backup} />}>
             Delete
           </ActionButton>
         )}
@@ -104,7 +104,14 @@ export function Backups() {
   const [query] = useParam("q");
   const tenant = useIsTenant();
   return (
-    <Page title="Backups" actions={<ActionButton opens={<RestoreNamespace />}>Restore a namespace</ActionButton>}>
+    <Page
+      title="Backups"
+      actions={
+        <ActionButton selfService opens={<RestoreNamespace />}>
+          Restore a namespace
+        </ActionButton>
+      }
+    >
       {!tenant && (
         <div class="columns">
           <Targets />
@@ -117,9 +124,7 @@ export function Backups() {
         {(backups) =>
           backups.length === 0 ? (
             <div class="card">
-              <Empty title="No backups yet">
-                {tenant ? "An administrator can schedule them." : "Start one on a volume's page."}
-              </Empty>
+              <Empty title="No backups yet">Start one on a volume's page.</Empty>
             </div>
           ) : (
             <>

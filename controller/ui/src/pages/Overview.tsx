@@ -8,6 +8,7 @@ import { IoCharts } from "../components/IoCharts";
 import { Loaded } from "../components/Loaded";
 import { Card, Empty, Page, Stat } from "../components/Page";
 import { RecentEvents } from "../components/RecentEvents";
+import { Usage } from "../components/Usage";
 import { VolumeLink } from "../components/VolumeCells";
 import { byteRate, bytes, compact, count, percent, ratio } from "../model/format";
 import { sortBy } from "../model/listing";
@@ -154,6 +155,7 @@ export function Overview() {
           </>
         )}
       </Loaded>
+      <Usage />
       <IoCharts />
       <div class="columns">
         {!tenant && <FullestNodes />}

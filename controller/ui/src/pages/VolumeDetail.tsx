@@ -69,7 +69,9 @@ function Actions({ volume }: { volume: Volume }) {
       <ActionButton kind="primary" selfService opens={<TakeSnapshot volume={volume} />}>
         Take snapshot
       </ActionButton>
-      <ActionButton opens={<BackUp volume={volume} />}>Back up</ActionButton>
+      <ActionButton selfService opens={<BackUp volume={volume} />}>
+        Back up
+      </ActionButton>
       <ActionButton opens={<Clone source={volume} from={{ fromVolume: volume.id }} />}>Clone volume</ActionButton>
       {volume.link?.flattening === false && <ActionButton opens={<Flatten volume={volume} />}>Flatten</ActionButton>}
       <ActionButton opens={<ChangeReplicas volume={volume} />}>Change replicas</ActionButton>

@@ -4,7 +4,7 @@ kind: CustomResourceDefinition
 metadata:
   name: ashlaroperations.ashlar.io
   annotations:
-    ashlar.io/definition-revision: "1"
+    ashlar.io/definition-revision: "2"
 spec:
   group: ashlar.io
   scope: Namespaced
@@ -134,6 +134,32 @@ spec:
                       rule: has(self.backup) != has(self.trashed)
                     - message: storageClass applies only to a backup
                       rule: has(self.backup) || !has(self.storageClass)
+                restoreClaims:
+                  description: "Restores claims from the best of their snapshots, the trash and their backups."
+                  properties:
+                    at:
+                      description: "A snapshot, a backup, or a time with its zone. Without it, only the claims that are missing or came back empty get their newest data."
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                    claims:
+                      description: "Claims of this namespace. Default: all."
+                      items:
+                        type: string
+                      maxItems: 64
+                      minItems: 1
+                      type: array
+                    into:
+                      description: "Another namespace that gets the claims. It must exist. Default: in place."
+                      maxLength: 63
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                      type: string
+                    selector:
+                      description: Only the claims that had these labels.
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                  type: object
                 rewind:
                   description: "Rewinds claims in place, and restarts their pods."
                   properties:
@@ -167,14 +193,14 @@ spec:
               x-kubernetes-validations:
                 - message: "an operation cannot be changed: create another one"
                   rule: self == oldSelf
-                - message: "give exactly one of rewind, replace, restore and branch"
-                  rule: "[has(self.rewind), has(self.replace), has(self.restore), has(self.branch)].exists_one(it, it)"
+                - message: "give exactly one of rewind, replace, restore, restoreClaims and branch"
+                  rule: "[has(self.rewind), has(self.replace), has(self.restore), has(self.restoreClaims), has(self.branch)].exists_one(it, it)"
                 - message: "requestedAt must be the present time, as 'date -u +%FT%TZ' prints it. It keeps the operation from running twice"
                   rule: "has(self.requestedAt) && self.requestedAt.matches('^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]{8,18}(Z|[-+][0-9]{2}:[0-9]{2})$')"
             status:
               properties:
                 action:
-                  description: "rewind, replace, restore or branch."
+                  description: "rewind, replace, restore, restoreClaims or branch."
                   type: string
                 conditions:
                   description: Finished is True after any outcome. Succeeded is True or False once the outcome is known.

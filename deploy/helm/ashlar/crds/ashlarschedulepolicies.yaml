@@ -4,7 +4,7 @@ kind: CustomResourceDefinition
 metadata:
   name: ashlarschedulepolicies.ashlar.io
   annotations:
-    ashlar.io/definition-revision: "1"
+    ashlar.io/definition-revision: "2"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -33,12 +33,17 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: What the claim schedules of some namespaces may do. A schedule runs if one policy for its namespace allows all of it. A namespace without a policy gets the defaults.
+          description: What the tenants of some namespaces may snapshot and back up. A schedule runs if one policy for its namespace allows all of it. A namespace without a policy gets the defaults.
           required:
             - spec
           properties:
             spec:
               properties:
+                maxBackups:
+                  description: "How many backups of a claim tenants may keep, apart from those of schedules. Default: 20."
+                  maximum: 1000.0
+                  minimum: 0.0
+                  type: integer
                 maxKeep:
                   description: "The largest sum of keep and its tiers in one schedule. Default: 100."
                   maximum: 900.0
@@ -47,6 +52,11 @@ spec:
                 maxSchedules:
                   description: "How many schedules each namespace may have. Default: 5."
                   maximum: 100.0
+                  minimum: 0.0
+                  type: integer
+                maxSnapshots:
+                  description: "How many snapshots a claim may have, apart from those of schedules, before a tenant gets no further one. Default: 100."
+                  maximum: 1000.0
                   minimum: 0.0
                   type: integer
                 minInterval:
@@ -61,7 +71,7 @@ spec:
                   minItems: 1
                   type: array
                 targets:
-                  description: "The backup targets that they may use. Default: none."
+                  description: "The backup targets that they may use. Default: none for schedules, and the only writable target for single backups."
                   items:
                     type: string
                   maxItems: 100

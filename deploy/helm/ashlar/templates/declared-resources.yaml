@@ -70,10 +70,13 @@ spec:
       "any update persistentvolumeclaims request.namespace"
       "branch create pods request.namespace"
       "branch create persistentvolumeclaims object.spec.branch.into"
-      "branch update persistentvolumeclaims object.spec.branch.into" }}
+      "branch update persistentvolumeclaims object.spec.branch.into"
+      "restoreClaims create pods request.namespace"
+      "restoreClaims create persistentvolumeclaims object.spec.restoreClaims.into"
+      "restoreClaims update persistentvolumeclaims object.spec.restoreClaims.into" }}
     {{- with splitList " " $right }}
     - expression: >-
-        {{ if eq (first .) "branch" }}!has(object.spec.branch) || {{ end }}variables.admin ||
+        {{ if ne (first .) "any" }}!object.spec.?{{ first . }}.?into.hasValue() || {{ end }}variables.admin ||
         authorizer.group("").resource("{{ index . 2 }}").namespace({{ last . }}).check("{{ index . 1 }}").allowed()
       messageExpression: >-
         "user " + request.userInfo.username +

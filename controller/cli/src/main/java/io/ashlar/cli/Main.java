@@ -38,6 +38,7 @@ import io.ashlar.cli.command.volume.ParameterHelp;
 import io.ashlar.cli.command.volume.TrashCommands;
 import io.ashlar.cli.command.volume.VolumeCommands;
 import io.ashlar.cli.command.volume.VolumeRewind;
+import io.ashlar.cli.support.NotesWriter;
 import io.ashlar.cli.support.Program;
 import java.io.PrintWriter;
 import java.util.List;
@@ -106,6 +107,7 @@ public final class Main {
     CommandLine root = commandLine(Invocation.mayName(words));
     // Unlike picocli's writer, this one reports a closed pipe, which ends 'top'.
     root.setOut(new PrintWriter(System.out, true, System.out.charset()));
+    root.setErr(new PrintWriter(new NotesWriter(root.getErr()), true));
     if (words.indexOf("__complete") == 0) {
       Completion.candidates(root, words.subList(1, words.size())).forEach(root.getOut()::println);
       return;

@@ -56,8 +56,8 @@ final class ControllerVersionsTest {
     assertThat(run("volume list -o table", "{'items':[" + OLD_VOLUME + "]}").output())
         .isEqualTo(
             """
-            NAME  ID     SIZE   STATE    IN SYNC  NODE  CLAIM  USED  STORED
-            a     vol-1  5 GiB  Healthy  2/2      -     -      -     -
+            NAME  ID     SIZE   STATE    IN SYNC  NODE  CLAIM  USED  STORED  LAST BACKUP
+            a     vol-1  5 GiB  Healthy  2/2      -     -      -     -       -
             """);
   }
 

@@ -221,4 +221,25 @@ final class SyntaxTest {
   void completionIsSilentWithoutAController() {
     assertThat(Completion.candidates(ROOT, words(server() + "volume get d"))).isEmpty();
   }
+
+  @Test
+  void theHelpLeadsWithTwentyCommandsThatExist() {
+    CommandLine root = Main.commandLine();
+    List<String> everyday =
+        root.getUsageMessage()
+            .lines()
+            .dropWhile(it -> !it.startsWith("Everyday"))
+            .skip(1)
+            .takeWhile(it -> !it.isBlank())
+            .toList();
+
+    assertThat(everyday).hasSize(20);
+    for (String line : everyday) {
+      CommandLine command = root;
+      for (String word : line.strip().split("  +")[0].split(" ")) {
+        assertThat(command.getSubcommands()).as(line).containsKey(word);
+        command = command.getSubcommands().get(word);
+      }
+    }
+  }
 }

@@ -4,6 +4,7 @@ import io.ashlar.controller.ControllerConfig.BackendConfig;
 import io.ashlar.controller.api.ApiServer;
 import io.ashlar.controller.api.context.ApiServices;
 import io.ashlar.controller.attachment.share.ShareDirectoryService;
+import io.ashlar.controller.cluster.tenancy.TenantLimits;
 import io.ashlar.controller.csi.ControllerService;
 import io.ashlar.controller.csi.CsiBackups;
 import io.ashlar.controller.csi.GroupControllerService;
@@ -15,6 +16,7 @@ import io.ashlar.controller.directory.NodeDirectory;
 import io.ashlar.controller.directory.telemetry.ControllerReports;
 import io.ashlar.controller.directory.trust.CertificatesService;
 import io.ashlar.controller.kubernetes.KubernetesClients;
+import io.ashlar.controller.kubernetes.declared.TenantPolicies;
 import io.ashlar.controller.node.TrustService;
 import io.ashlar.controller.platform.Periodic;
 import io.ashlar.controller.platform.Platform;
@@ -215,7 +217,12 @@ public final class Controller implements AutoCloseable {
             backend.claimUsers(),
             Optional.of(plane.backups.waiting(API_WAIT)),
             plane.integrations.keyCopies(),
-            Optional.of(plane.clusterIds));
+            Optional.of(plane.clusterIds),
+            namespace ->
+                backend
+                    .resources()
+                    .map(it -> new TenantPolicies(it).of(namespace))
+                    .orElse(TenantLimits.DEFAULT));
     api =
         parts.add(
             new ApiServer(

@@ -15,7 +15,9 @@ public enum Feature {
   /** The cluster records how its data grows. */
   GROWTH_HISTORY(9),
   /** A schedule records a run that a user has requested. */
-  REQUESTED_RUNS(9);
+  REQUESTED_RUNS(9),
+  /** The receipt of an operation records the parts of a restore of several claims. */
+  DECLARED_RESTORES(9);
 
   private final int level;
 

@@ -31,6 +31,7 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     IDENTITY("ClusterSimMain", "runIdentitySeed", 5),
     AGED("ClusterSimMain", "runAgedSeed", 20),
     QUARANTINES("ClusterSimMain", "runQuarantinesSeed", 20),
+    RESTORES("ClusterSimMain", "runRestoresSeed", 10),
     CLUSTER("ClusterSimMain", "runSeed", 5);
 
     private final String className;

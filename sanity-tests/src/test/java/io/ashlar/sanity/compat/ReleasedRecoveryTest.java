@@ -11,6 +11,11 @@ import io.ashlar.sanity.fixture.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -80,8 +85,7 @@ final class ReleasedRecoveryTest {
   void anOlderClusterIsRefusedUntilItsStopIsConfirmed(Release release) throws Exception {
     run("tar", "-xf", release.fixture(FixtureCluster.ARCHIVE), "-C", work, "controller");
     Path state = work.resolve("controller/state");
-    String records = "sha256sum %s/cluster.db".formatted(state);
-    String before = run("sh", "-c", records);
+    List<String> before = records(state);
     assertThatThrownBy(
             () ->
                 run(
@@ -97,7 +101,23 @@ final class ReleasedRecoveryTest {
                     "127.0.0.1:0"))
         .hasMessageContainingAll(
             "feature level " + release.featureLevel(), "0.8.0", release.upgradeFlags().getFirst());
-    assertThat(run("sh", "-c", records)).isEqualTo(before);
+    assertThat(records(state)).isNotEmpty().isEqualTo(before);
+  }
+
+  /** Not the file's bytes, which SQLite changes when it merges its log. */
+  private static List<String> records(Path state) throws SQLException {
+    List<String> rows = new ArrayList<>();
+    try (Connection store =
+            DriverManager.getConnection("jdbc:sqlite:" + state.resolve("cluster.db"));
+        Statement statement = store.createStatement();
+        ResultSet row =
+            statement.executeQuery(
+                "SELECT concat_ws(' ', collection, key, revision, value) FROM record ORDER BY 1")) {
+      while (row.next()) {
+        rows.add(row.getString(1));
+      }
+    }
+    return rows;
   }
 
   static Stream<Release> older() throws Exception {

@@ -8,11 +8,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.checks.Check.Need;
 import io.ashlar.sanity.checks.Check.Tier;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A database with two claims and an uploads claim are backed up and restored as a whole. */
 @NeedsMachines("installs the chart itself")
@@ -21,6 +25,8 @@ import org.junit.jupiter.api.Test;
     tier = Tier.ROTATING,
     needs = {Need.KUBERNETES, Need.PACKAGES},
     kubernetes = "--plain",
+    tools = "tests browser",
+    before = "controller/ui/scripts/install --dev",
     covers = {RESTORES, UNDO})
 final class ApplicationRestoreTest extends DefaultsScenario {
   private static final String TEAM = "--as=system:serviceaccount:shop:team";
@@ -35,19 +41,29 @@ final class ApplicationRestoreTest extends DefaultsScenario {
       """;
 
   @Test
-  void oneCommandGetsTheApplicationBack() throws Exception {
-    installIn(
-        "ashlar", "backup.hostPath=" + Files.createDirectories(kube.onNode("shared", "/backup")));
+  void oneCommandGetsTheApplicationBack(@TempDir Path offsite) throws Exception {
+    Path share = Files.createDirectory(offsite.resolve("share"));
+    installIn("ashlar", "backup.hostPath=" + share);
+    kube.kubectl(
+        "create",
+        "secret",
+        "generic",
+        "any-name",
+        "--from-literal=encryption-key=" + "5a".repeat(32));
 
     kube.kubectl("create", "namespace", "shop");
     deploy("shop");
     addTeam();
     await(
         "the target",
-        () -> !plugin("backup", "target", "set", "shared", "file:///backup").isEmpty());
+        () ->
+            !plugin("backup", "target", "set", "shared", "file:///backup", "--key-secret=any-name")
+                .isEmpty());
 
     write("backed-up");
-    plugin("backup", "create", "-n", "shop");
+    plugin("backup", "create", "first", "-n", "shop", TEAM);
+    assertThat(plugin("backup", "list"))
+        .containsPattern("first +shop/data,shop/uploads,shop/wal +shared +ready");
     String afterBackup = Instant.now().toString();
     write("snapshot");
     plugin("snapshot", "create", "-n", "shop", TEAM);
@@ -56,7 +72,12 @@ final class ApplicationRestoreTest extends DefaultsScenario {
 
     copiesLeaveTheOriginalAlone(afterBackup, afterSnapshot);
     aTeamRewindsAndUndoesIt(afterSnapshot);
+    aManifestRewindsIt(afterSnapshot);
     anInterruptedRestoreFromBackupsContinues(afterBackup);
+    write("later");
+    theBrowserRestoresIt(afterBackup);
+    aTeamKeepsToItsLimit();
+    manifestsThatAreAppliedAgainGetTheirDataBack();
 
     JsonNode usage = ashlarJson("usage");
     assertThat(usage.path("roomBytes").asLong()).isPositive();
@@ -64,7 +85,104 @@ final class ApplicationRestoreTest extends DefaultsScenario {
         .containsPattern("shop +3 +192 MiB")
         .doesNotContain("from-", "Room");
     plugin("usage");
-    plugin("status");
+    assertThat(plugin("status")).doesNotContain("Nothing is backed up");
+    plugin("volume", "list");
+    aSecondClusterRestoresIt(offsite.resolve("kit.yaml"), share);
+  }
+
+  private void aManifestRewindsIt(String time) throws Exception {
+    String manifest =
+        """
+        apiVersion: ashlar.io/v1alpha1
+        kind: AshlarOperation
+        metadata: {name: back, namespace: shop}
+        spec: {requestedAt: "%s", restoreClaims: {at: "%s"%s}}
+        """;
+    String apply = "echo '%s' | kubectl apply %s -f -";
+    assertThat(
+            refusal(
+                () ->
+                    withPlugin(
+                        apply.formatted(
+                            manifest.formatted(Instant.now(), time, ", into: from-backup"), TEAM))))
+        .contains("in namespace from-backup");
+    withPlugin(apply.formatted(manifest.formatted(Instant.now(), time, ""), TEAM));
+    kubectlIn(
+        "shop", "wait", "ashlaroperation/back", "--for=condition=Succeeded", "--timeout=100s");
+    awaitRows("shop", "snapshot", "snapshot");
+  }
+
+  private void theBrowserRestoresIt(String time) throws Exception {
+    Process ui =
+        new ProcessBuilder(pluginCommand("ui", "--no-browser"))
+            .redirectError(Redirect.INHERIT)
+            .start();
+    try {
+      ProcessBuilder browser =
+          new ProcessBuilder("node_modules/.bin/playwright", "test", "restore.spec");
+      browser
+          .environment()
+          .putAll(Map.of("ASHLAR_URL", ui.inputReader().readLine(), "RESTORE_AT", time));
+      assertThat(
+              browser
+                  .directory(kube.top().resolve("controller/ui").toFile())
+                  .inheritIO()
+                  .start()
+                  .waitFor())
+          .as("exit code of Playwright")
+          .isZero();
+    } finally {
+      ui.descendants().forEach(ProcessHandle::destroy);
+      ui.destroy();
+    }
+    awaitRows("shop", "backed-up", "backed-up");
+  }
+
+  private void aTeamKeepsToItsLimit() throws Exception {
+    kube.apply(
+        """
+        apiVersion: ashlar.io/v1alpha1
+        kind: AshlarSchedulePolicy
+        metadata: {name: teams}
+        spec: {namespaces: [shop], maxSnapshots: 1}
+        """);
+    await(
+        "the first snapshot",
+        () -> !plugin("snapshot", "create", "one", "-n", "shop", TEAM).isEmpty());
+    assertThat(refusal(() -> plugin("snapshot", "create", "two", "-n", "shop", TEAM)))
+        .contains("may keep 1 snapshots", "'kubectl ashlar snapshot delete'");
+    plugin("snapshot", "delete", "one", "--yes", TEAM);
+    plugin("snapshot", "create", "two", "-n", "shop", TEAM);
+    plugin("snapshot", "list", TEAM);
+  }
+
+  private void manifestsThatAreAppliedAgainGetTheirDataBack() throws Exception {
+    write("real");
+    kubectlIn("shop", "delete", "statefulset/db", "pvc/data", "pvc/wal", "pvc/uploads");
+    deploy("shop");
+    await("the shop runs empty", () -> inPod("shop", "find /data -name row").isEmpty());
+    await(
+        "all claims are reported",
+        () -> findings("ClaimRecreated").getFirst().path("volumeCount").asInt() == 3);
+    plugin("restore", "shop", "--yes", TEAM);
+    awaitRows("shop", "real", "real");
+  }
+
+  private void aSecondClusterRestoresIt(Path kit, Path share) throws Exception {
+    plugin("backup", "create", "-n", "shop");
+    plugin("cluster", "recovery-kit", kit.toString());
+    replaceCluster("--plain");
+    installIn("ashlar", "backup.hostPath=" + share);
+    plugin("cluster", "recovery-kit", "--restore", kit.toString());
+    for (String namespace : List.of("shop", "shop-copy")) {
+      kube.kubectl("create", "namespace", namespace);
+    }
+    plugin("restore", "shop");
+    plugin("restore", "shop", "--at", "first", "--into", "shop-copy");
+    deploy("shop");
+    deploy("shop-copy");
+    awaitRows("shop", "real", "real");
+    awaitRows("shop-copy", "backed-up", "backed-up");
   }
 
   private void copiesLeaveTheOriginalAlone(String afterBackup, String afterSnapshot)

@@ -126,7 +126,7 @@ final class CloudNativePgTest extends EcosystemScenario {
     applyDatabase();
     eventually(
         "the operator's claim is refused",
-        () -> app("events", "--for=pvc/db-1").contains("ashlar backup restore-namespace ledger"));
+        () -> app("events", "--for=pvc/db-1").contains("ashlar restore ledger"));
     assertThat(kube.field("ashlarvolumes", ".items[*].metadata.name")).isEmpty();
     app("delete", CLUSTER, "--cascade=foreground");
 

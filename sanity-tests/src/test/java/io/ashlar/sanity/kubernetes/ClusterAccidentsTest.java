@@ -71,7 +71,7 @@ final class ClusterAccidentsTest extends AccidentScenario {
     install();
     terminal.run(page.next("recovery-kit"));
     String create = page.next("create namespace");
-    String restore = page.next("restore-namespace");
+    String restore = page.next("restore shop");
     terminal.run(create);
     terminal.run(restore);
     applyShop();

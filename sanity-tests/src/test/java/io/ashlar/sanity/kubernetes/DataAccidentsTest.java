@@ -57,18 +57,19 @@ final class DataAccidentsTest extends AccidentScenario {
     Instant before = Instant.now();
     sql("drop table orders");
 
-    String rewind = page.with("10m ago", ageOf(before)).next("rewind shop/data");
-    terminal.run(rewind + " " + page.inline("--as data-earlier"));
-    assertThat(inShop("get", "pvc")).contains("data-earlier");
-    inShop("delete", "pvc/data-earlier");
+    String rewind = page.with("10m ago", ageOf(before)).next("restore shop/data");
+    kube.kubectl("create", "namespace", "shop-earlier");
+    terminal.run(rewind + " " + page.inline("--into shop-earlier"));
+    assertThat(kubectlIn("shop-earlier", "get", "pvc")).contains("data");
+    deleteNamespace("shop-earlier");
     terminal.run(rewind.replaceFirst("[0-9]+s ago", ageOf(before)));
     assertShopHas(1001);
 
     sql("drop table orders");
-    terminal.run(page.with("10m ago", ageOf(before)).next("--selector"));
+    terminal.run(page.with("10m ago", ageOf(before)).next("-l app=db"));
     assertShopHas(1001);
 
-    terminal.run(page.next("backup restore"));
+    terminal.run(page.next("--at monday"));
     assertShopHas(1000);
     ashlar("schedule", "delete", "db");
   }
@@ -104,7 +105,7 @@ final class DataAccidentsTest extends AccidentScenario {
     assertThat(terminal.run(page.next("backup ls")))
         .contains("report.pdf")
         .doesNotContain("locked");
-    terminal.run(page.next("volume rewind"));
+    terminal.run(page.next("restore shop/data"));
     assertShopHas(1001);
     terminal.run(page.inline("kubectl ashlar schedule resume recent nightly"));
     ashlar("schedule", "delete", "recent", "nightly");
@@ -117,14 +118,17 @@ final class DataAccidentsTest extends AccidentScenario {
     awaitVolumesDeleted();
 
     assertThat(terminal.run(page.inline("kubectl ashlar trash list"))).contains("shop/data");
-    terminal.run(page.next("trash restore"));
+    String restore = page.next("restore shop/data");
+    terminal.run(restore);
     applyShop();
     assertShopHas(1001);
 
     inShop("delete", "statefulset/web", "pvc/data");
     applyShop(); // with an empty claim
     awaitDatabase();
-    terminal.run(page.next("backup restore"));
+    terminal.run(restore);
+    assertShopHas(1001);
+    terminal.run(restore + " --at monday");
     assertShopHas(1000);
   }
 
@@ -138,7 +142,7 @@ final class DataAccidentsTest extends AccidentScenario {
         .hasMessageContainingAll("one of the ids", "Repeat the request with the ID");
 
     terminal.run(page.next("create namespace"));
-    terminal.run(page.next("restore-namespace"));
+    terminal.run(page.next("restore shop"));
     applyShop();
     assertShopHas(1002);
   }

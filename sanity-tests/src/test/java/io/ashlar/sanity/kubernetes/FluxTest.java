@@ -12,6 +12,7 @@ import io.ashlar.sanity.checks.Check.Need;
 import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.compat.Release;
 import java.nio.file.Files;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -108,6 +109,24 @@ final class FluxTest extends FluxScenario {
 
   @Test
   @Order(4)
+  void aClaimThatFluxHasCreatedAgainGetsItsDataBack() throws Exception {
+    app("delete", "deployment/app", "pvc/data", "--wait=false");
+    eventually(
+        "Flux has created the claim again",
+        () -> !Set.of("", claimUid).contains(field("pvc/data", ".metadata.uid")));
+    awaitApp();
+    claimUid = field("pvc/data", ".metadata.uid");
+    assertThat(awaitFinding("ClaimRecreated").path("command").asText())
+        .isEqualTo("ashlar restore wiki/data");
+
+    ashlar("restore", "wiki", "--yes");
+
+    awaitApp();
+    assertIntactAfterReconciling();
+  }
+
+  @Test
+  @Order(5)
   void theGuidesCommandsCancelADeletion() throws Exception {
     String suspend = commandOfGuide("kubectl -n ashlar patch helmrelease");
     String rollback = commandOfGuide("helm -n ashlar rollback");
@@ -125,7 +144,7 @@ final class FluxTest extends FluxScenario {
   }
 
   @Test
-  @Order(5)
+  @Order(6)
   void aRefusedDeletionCompletesOnceNoPodUsesAVolume() throws Exception {
     deleteReleaseAndAwaitRefusal();
 

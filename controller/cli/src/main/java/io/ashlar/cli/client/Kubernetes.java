@@ -109,7 +109,8 @@ public final class Kubernetes implements AutoCloseable {
           new Failure(
               ExitCodes.FAILED,
               reason,
-              "Ask for a ClusterRoleBinding to ashlar-viewer or ashlar-admin.");
+              "Ask for a ClusterRoleBinding to ashlar-tenant, which shows your own namespaces."
+                  + " Operators of the cluster need ashlar-admin.");
       case 404 -> new Failure(ExitCodes.NOT_FOUND, reason, "Check the kubectl context.");
       default ->
           new Failure(ExitCodes.NO_CONTROLLER, reason, "Check that 'kubectl version' works.");

@@ -16,7 +16,7 @@ public abstract class Deletion<T extends ApiObject> extends Verb {
   private boolean yes;
 
   /** Looks up the names or ids that the user gave. */
-  protected abstract List<Call<T>> find();
+  protected abstract List<T> find(Api api) throws Failure, InterruptedException;
 
   /** Deletes by id, since the name may have been reused after the lookup. */
   protected abstract Call<?> delete(T found);
@@ -27,8 +27,7 @@ public abstract class Deletion<T extends ApiObject> extends Verb {
   @Override
   protected final void run(Api api) throws Failure, InterruptedException {
     Map<String, T> byRequest = new LinkedHashMap<>(); // a name and an id may mean one object
-    for (Call<T> lookup : find()) {
-      T found = api.call(lookup);
+    for (T found : find(api)) {
       byRequest.putIfAbsent(delete(found).target(), found);
     }
     if (!yes) {

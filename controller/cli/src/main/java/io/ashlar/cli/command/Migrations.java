@@ -46,6 +46,11 @@ public final class Migrations {
                   + " finish.\n";
           case MIGRATED ->
               "Claim %1$s is now on volume %3$s. Set storageClassName to %2$s in its manifest.\n"
+                  + (outcome.claim().matches(".*-[0-9]+")
+                      ? "A StatefulSet's claim template cannot change: run 'kubectl delete"
+                          + " statefulset NAME --cascade=orphan', which keeps its pods, before"
+                          + " you apply it.\n"
+                      : "")
                   + wayBack;
           case CANCELLED -> "The migration of claim %1$s is cancelled, and its copy is deleted.\n";
           case REVERTED ->

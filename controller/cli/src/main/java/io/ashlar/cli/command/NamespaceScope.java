@@ -3,6 +3,7 @@ package io.ashlar.cli.command;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.cli.client.Api;
+import io.ashlar.cli.client.generated.Backup;
 import io.ashlar.cli.client.generated.Claim;
 import io.ashlar.cli.client.generated.Operations;
 import io.ashlar.cli.support.ExitCodes;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -133,15 +135,15 @@ public final class NamespaceScope {
     boolean snapshot =
         argument.paramLabel().equals("SNAPSHOT")
             || command.commandLine().getParseResult().hasMatchedOption("--snapshot");
-    String actual;
+    Stream<String> actual;
     if (snapshot) {
-      actual = namespaceOf(api.call(Operations.getSnapshot(name)).claim());
+      actual = Points.snapshots(api, name).stream().map(it -> namespaceOf(it.claim()));
     } else if (name.startsWith(namespace + "/")) {
-      actual = namespace; // the claim's newest backup
+      actual = Stream.of(namespace); // the claim's newest backup
     } else {
-      actual = api.call(Operations.getBackup(name)).namespace();
+      actual = Points.backups(api, name).stream().map(Backup::namespace);
     }
-    if (!actual.equals(namespace)) {
+    if (!actual.allMatch(namespace::equals)) {
       throw new Failure(
           ExitCodes.NOT_FOUND,
           "%s '%s' is not of a claim in namespace %s"

@@ -6,6 +6,7 @@ import io.ashlar.cli.client.binding.Document;
 import io.ashlar.cli.client.binding.ItemList;
 import io.ashlar.cli.support.ExitCodes;
 import io.ashlar.cli.support.Failure;
+import io.ashlar.cli.support.Program;
 import io.ashlar.cli.view.Format;
 import io.ashlar.cli.view.Terminal;
 import io.ashlar.cli.view.View;
@@ -72,7 +73,7 @@ public abstract class Verb implements Callable<Integer> {
   }
 
   /** The one of {@code -n}, or else of the kubeconfig. */
-  final Optional<String> namespace() throws Failure, InterruptedException {
+  protected final Optional<String> namespace() throws Failure, InterruptedException {
     String given = NamespaceScope.of(spec);
     return given.isEmpty() ? server.contextNamespace() : Optional.of(given);
   }
@@ -95,12 +96,12 @@ public abstract class Verb implements Callable<Integer> {
   }
 
   protected final <T extends ApiObject> void print(T object, View<T> view) {
-    out().print(format.render(object, () -> view.details(object)));
+    out().print(format.render(object, () -> Program.asTyped(view.details(object))));
   }
 
   /** For a result that has no view. */
   protected final void print(ApiObject object, String text) {
-    out().print(format.render(object, () -> text));
+    out().print(format.render(object, () -> Program.asTyped(text)));
   }
 
   /** Reads one object by the name that the user gave. */
@@ -114,15 +115,27 @@ public abstract class Verb implements Callable<Integer> {
    */
   protected final <T extends ApiObject> void printNamed(
       List<String> names, Lookup<T> lookup, View<T> view) throws Failure, InterruptedException {
+    printGroups(names, name -> List.of(lookup.find(name)), view);
+  }
+
+  /** The same, where a name may stand for several objects. */
+  protected final <T extends ApiObject> void printGroups(
+      List<String> names, Lookup<List<T>> lookup, View<T> view)
+      throws Failure, InterruptedException {
     if (names.size() == 1) {
-      print(lookup.find(names.getFirst()), view);
+      List<T> members = lookup.find(names.getFirst());
+      if (members.size() == 1) {
+        print(members.getFirst(), view);
+      } else {
+        printList(members, view);
+      }
       return;
     }
     List<T> found = new ArrayList<>();
     List<String> missing = new ArrayList<>();
     for (String name : names) {
       try {
-        found.add(lookup.find(name));
+        found.addAll(lookup.find(name));
       } catch (Failure failed) {
         if (failed.exitCode() != ExitCodes.NOT_FOUND) {
           throw failed;

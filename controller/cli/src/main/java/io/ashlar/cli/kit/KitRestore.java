@@ -64,9 +64,20 @@ public record KitRestore(RecoveryKit kit, Api api, Consumer<String> report) {
     }
     for (Map.Entry<String, Map<String, String>> secret : kit.secrets().entrySet()) {
       secrets.merge(secret.getKey(), secret.getValue(), false);
+      if (namesSecret(secret.getKey())) {
+        new SecretGrants(api.kubernetes().get()).grant(secret.getKey());
+      }
       report.accept("Secret %s is in place".formatted(secret.getKey()));
     }
     addTargets(it -> kit.targets().get(it).deepCopy());
+  }
+
+  private boolean namesSecret(String name) {
+    return kit.targets().values().stream()
+        .anyMatch(
+            it ->
+                name.equals(it.path("secret").asText())
+                    || name.equals(it.path("keySecret").asText()));
   }
 
   /** The kit's key wraps new data again, so that the kit keeps opening the cluster's backups. */

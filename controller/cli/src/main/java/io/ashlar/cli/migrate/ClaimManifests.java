@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
  * @param original the manifest of the claim on its old volume
  */
 record ClaimManifests(Plan plan, ObjectNode original) {
+  /** On a temporary claim, the name of the claim that is being migrated. */
+  static final String MIGRATION_OF = "ashlar.io/migration-of";
+
   static final String SECTOR_SIZE = "ashlar.io/sector-size";
 
   static boolean isBlock(JsonNode claim) {
@@ -82,7 +85,7 @@ record ClaimManifests(Plan plan, ObjectNode original) {
         .removeIf(it -> !VolumeParameter.hasPrefix(it.getKey()));
     metadata
         .withObject("/annotations")
-        .put("ashlar.io/migration-of", ObjectApi.name(original))
+        .put(MIGRATION_OF, ObjectApi.name(original))
         .remove(
             List.of("kubectl.kubernetes.io/last-applied-configuration", DeploymentTool.OUTDATED));
     return claim;

@@ -85,6 +85,11 @@ public final class Migration {
     return nothingToDo.isPresent() ? nothingToDo.get() : finish(request.copyOnly());
   }
 
+  /** Whether the claim has a migration, finished or not. */
+  public boolean isRecorded() throws Failure, InterruptedException {
+    return retry(store::load).isPresent();
+  }
+
   public Outcome rollBack() throws Failure, InterruptedException {
     var _ = retry(this::beginRollback);
     return finish(false);

@@ -22,23 +22,24 @@ public final class BackupView extends FieldsView<Backup> {
 
   @Override
   List<String> cells(Backup backup) {
-    // The API reports a damaged backup as ready.
-    String state =
-        backup.verification().is(BackupVerification.DAMAGED)
-            ? "damaged"
-            : JobProgress.of(backup).annotate(backup.state());
-    if (!backup.hookFailure().orElse("").isEmpty()) {
-      state += " (hook failed)";
-    }
     return List.of(
         backup.name(),
         backup.volumeName(),
         backup.namespace(),
         backup.claim(),
         backup.target(),
-        state,
+        state(backup),
         size(backup.uploadedBytes()),
         backup.createdAt(),
         backup.verification().text());
+  }
+
+  static String state(Backup backup) {
+    // The API reports a damaged backup as ready.
+    String state =
+        backup.verification().is(BackupVerification.DAMAGED)
+            ? "damaged"
+            : JobProgress.of(backup).annotate(backup.state());
+    return backup.hookFailure().orElse("").isEmpty() ? state : state + " (hook failed)";
   }
 }

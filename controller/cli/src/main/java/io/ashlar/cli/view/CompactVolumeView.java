@@ -8,7 +8,8 @@ import java.util.List;
 public final class CompactVolumeView implements View<Volume> {
   @Override
   public List<String> columns() {
-    return List.of("VOLUME", "SIZE", "USED", "STORED", "STATE", "IN SYNC", "NODE", "PODS");
+    return List.of(
+        "VOLUME", "SIZE", "USED", "STORED", "STATE", "IN SYNC", "NODE", "PODS", "LAST BACKUP");
   }
 
   @Override
@@ -21,6 +22,7 @@ public final class CompactVolumeView implements View<Volume> {
         volume.state().text(),
         ReplicaCounts.of(volume).ratio(),
         volume.node().orElse("-"),
-        VolumeView.pods(volume));
+        VolumeView.pods(volume),
+        VolumeView.lastBackup(volume));
   }
 }

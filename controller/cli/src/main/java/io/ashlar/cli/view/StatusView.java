@@ -7,7 +7,6 @@ import io.ashlar.cli.client.generated.FindingAction;
 import io.ashlar.cli.client.generated.FindingVolume;
 import io.ashlar.cli.client.generated.NodeCounts;
 import io.ashlar.cli.client.generated.Status;
-import io.ashlar.cli.support.Program;
 import io.ashlar.model.ByteSizes;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +118,6 @@ public final class StatusView {
   }
 
   private static String commandLine(String command) {
-    return command.isEmpty() ? "" : "$ " + command.replaceFirst("^ashlar", Program.name());
+    return command.isEmpty() ? "" : "$ " + command;
   }
 }

@@ -12,7 +12,8 @@ import java.util.Map;
 public final class VolumeView implements View<Volume> {
   @Override
   public List<String> columns() {
-    return List.of("NAME", "ID", "SIZE", "STATE", "IN SYNC", "NODE", "CLAIM", "USED", "STORED");
+    return List.of(
+        "NAME", "ID", "SIZE", "STATE", "IN SYNC", "NODE", "CLAIM", "USED", "STORED", "LAST BACKUP");
   }
 
   @Override
@@ -31,12 +32,17 @@ public final class VolumeView implements View<Volume> {
             + volume
                 .link()
                 .map(it -> " + " + ByteSizes.text(it.sharedBytes()) + " shared")
-                .orElse(""));
+                .orElse(""),
+        lastBackup(volume));
   }
 
   /** NAMESPACE/CLAIM if the volume has a claim, else its name. */
   public static String displayName(Volume volume) {
     return Claims.nameOr(volume.claim(), volume.name());
+  }
+
+  static String lastBackup(Volume volume) {
+    return volume.lastBackupAt().map(DrillView::ago).orElse("-");
   }
 
   static String pods(Volume volume) {
@@ -73,6 +79,7 @@ public final class VolumeView implements View<Volume> {
                 lines.add(
                     "Rollback",
                     state + volume.rollbackWaitingFor().map(it -> ": " + it).orElse("")));
+    volume.lastBackupAt().ifPresent(_ -> lines.add("Last backup", lastBackup(volume)));
     addSettings(volume, lines);
     String label = "Copies";
     for (Copy replica : volume.copies()) {

@@ -44,8 +44,10 @@ record KubernetesBackupEnvironment(
       throw failed.getCode() == 403
           ? new RefusedException(
               Kind.WRONG_STATE,
-              "the controller may not read Secret %s/%s: add it to the chart value"
-                  + " backup.secretNames",
+              "the controller may not read Secret %1$s/%2$s. Allow that with: kubectl -n %1$s"
+                  + " create role ashlar-secret-%2$s --verb=get --resource=secrets"
+                  + " --resource-name=%2$s && kubectl -n %1$s create rolebinding ashlar-secret-%2$s"
+                  + " --role=ashlar-secret-%2$s --serviceaccount=%1$s:ashlar-controller",
               ownNamespace,
               name)
           : new RefusedException(

@@ -41,7 +41,7 @@ public record BackupContext(
   }
 
   /** For a request that starts now. */
-  Deadline deadline() {
+  public Deadline deadline() {
     return services.deadline();
   }
 

@@ -46,16 +46,8 @@ public record NamespaceRestore(
   public record Begun(Step step, VolumeRecord volume) {}
 
   /** Stops pods last, so that a refusal of a new claim leaves the application running. */
-  public List<Begun> begin(NamespacePlan plan) {
-    for (Step step : plan.steps()) {
-      if (step.action() == Action.BLOCKED) {
-        throw new RefusedException(
-            RefusedException.Kind.WRONG_STATE,
-            "claim %s needs a decision: %s",
-            step.claim(),
-            step.message());
-      }
-    }
+  public List<Begun> begin(NamespacePlan plan, Once once) {
+    plan.requireDecided();
     List<Begun> begun = new ArrayList<>();
     for (Step step : plan.steps()) {
       if (step.point().isPresent() && !step.displacesData()) {
@@ -68,14 +60,18 @@ public record NamespaceRestore(
     ReplaceService replacements =
         alone.together(replaced.stream().map(it -> alone.volumeOf(destination(it)).id()).toList());
     for (Step step : replaced) {
-      begun.add(attempt(step, () -> replace(step, replacements)));
+      begun.add(attempt(step, () -> replace(step, replacements, once)));
     }
     for (List<Step> group : plan.rewinds()) {
       String snapshot = group.getFirst().point().orElseThrow().id();
       VolumeRecord first =
           attempt(
                   group.getFirst(),
-                  () -> context.services().rewinds().begin(Step.volumesOf(group), snapshot, true))
+                  () ->
+                      context
+                          .services()
+                          .rewinds()
+                          .begin(Step.volumesOf(group), snapshot, true, once))
               .volume;
       group.forEach(it -> begun.add(new Begun(it, first)));
     }
@@ -95,24 +91,20 @@ public record NamespaceRestore(
     return new ClaimName(request.destination(), step.claim());
   }
 
-  private VolumeRecord replace(Step step, ReplaceService replacements) {
+  private VolumeRecord replace(Step step, ReplaceService replacements, Once once) {
     RestorePoint point = step.point().orElseThrow();
     if (point.backup().isEmpty()) {
       return context
           .services()
           .trash()
-          .replace(
-              point.id(),
-              Optional.of(destination(step).toString()),
-              Once.UNCONDITIONAL,
-              replacements);
+          .replace(point.id(), Optional.of(destination(step).toString()), once, replacements);
     }
     return new RestoreOverClaim(
             new Restores(context),
             replacements,
             context.services().records(),
             context.environment())
-        .begin(point.backup().get(), destination(step), keySecret);
+        .begin(point.backup().get(), destination(step), keySecret, once);
   }
 
   private VolumeRecord create(Step step) {

@@ -3,7 +3,7 @@ package io.ashlar.controller.protection;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.controller.cluster.history.ClaimHistory;
 import io.ashlar.controller.protection.mirror.Mirrors;
-import io.ashlar.controller.protection.restore.NamespacePlan;
+import io.ashlar.controller.protection.restore.NamespacePlanner;
 import io.ashlar.controller.protection.restore.RestoreToClaim;
 import io.ashlar.controller.protection.standby.Promotions;
 import io.ashlar.controller.state.BackupRecord;
@@ -79,10 +79,9 @@ public record Restores(BackupContext context) {
    * @param bound whether a volume's recorded claim still exists
    * @param visible narrows a history to what the caller may see, apart from the claim's volume
    */
-  public NamespacePlan plan(
-      NamespacePlan.Request request,
+  public NamespacePlanner planner(
       Predicate<VolumeRecord> bound,
       BiFunction<ClaimHistory, Optional<String>, ClaimHistory> visible) {
-    return context.wiring().namespacePlanner(bound, visible).plan(request, context.deadline());
+    return context.wiring().namespacePlanner(bound, visible);
   }
 }

@@ -30,8 +30,10 @@ public record DeletedClaimFindings(
 
   /**
    * @param formerOnes in the trash, oldest first
+   * @param unambiguous whether it has passed over only one volume, so that a restore chooses that
    */
-  private record Recreated(VolumeRecord volume, ClaimState claim, List<VolumeRecord> formerOnes) {}
+  private record Recreated(
+      VolumeRecord volume, ClaimState claim, List<VolumeRecord> formerOnes, boolean unambiguous) {}
 
   /** Names only the volumes that the caller may see. */
   public List<Finding> of(Predicate<VolumeRecord> visible) {
@@ -91,7 +93,7 @@ public record DeletedClaimFindings(
     String command =
         switch (fate) {
           case DESTROYED -> "ashlar volume set %s keep-deleted=24h".formatted(id);
-          case TRASHED -> "ashlar trash restore %s --replace".formatted(id);
+          case TRASHED -> "ashlar restore " + volumes.getFirst().name();
           case RETAINED -> "";
         };
     return new Finding(
@@ -133,16 +135,16 @@ public record DeletedClaimFindings(
       return Optional.empty();
     }
     // Recreating the claim is the remedy for a volume that is lost.
+    List<Branch> passedOver = new EmptyStarts(history).passedOverBy(branch.get());
     List<VolumeRecord> formerOnes =
-        new EmptyStarts(history)
-            .passedOverBy(branch.get()).stream()
-                .flatMap(it -> it.record().stream())
-                .filter(it -> it.trashed() && visible.test(it))
-                .filter(it -> !TrashFindings.isDamaged(cluster.health().of(it)))
-                .toList();
+        passedOver.stream()
+            .flatMap(it -> it.record().stream())
+            .filter(it -> it.trashed() && visible.test(it))
+            .filter(it -> !TrashFindings.isDamaged(cluster.health().of(it)))
+            .toList();
     return formerOnes.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Recreated(volume.get(), claim, formerOnes));
+        : Optional.of(new Recreated(volume.get(), claim, formerOnes, passedOver.size() == 1));
   }
 
   private static Finding ofRecreated(List<Recreated> ofNamespace) {
@@ -150,8 +152,12 @@ public record DeletedClaimFindings(
     VolumeRecord former = first.formerOnes().getFirst();
     TrashEntry entry = former.trash().orElseThrow();
     int later = first.formerOnes().size() - 1;
-    boolean together =
-        ofNamespace.size() > 1 && ofNamespace.stream().allMatch(it -> it.formerOnes().size() == 1);
+    String command = "ashlar trash restore %s --replace".formatted(former.id());
+    if (ofNamespace.size() > 1 && ofNamespace.stream().allMatch(Recreated::unambiguous)) {
+      command = "ashlar restore " + first.claim().namespace();
+    } else if (first.unambiguous()) {
+      command = "ashlar restore " + first.claim().qualifiedName();
+    }
     return new Finding(
         Finding.Severity.WARNING,
         FindingCode.CLAIM_RECREATED,
@@ -169,9 +175,7 @@ public record DeletedClaimFindings(
         "If the empty start was intended, label the claim ashlar.io/restore-from=none. Otherwise"
             + " put the old volume back, which restarts the pods and moves the present volume to"
             + " the trash:",
-        together
-            ? "ashlar backup restore-namespace " + first.claim().namespace()
-            : "ashlar trash restore %s --replace".formatted(former.id()),
+        command,
         ofNamespace.stream()
             .map(it -> new Finding.Subject(it.volume().id().value(), it.claim().qualifiedName()))
             .toList(),

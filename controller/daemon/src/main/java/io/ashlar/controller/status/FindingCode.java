@@ -55,7 +55,7 @@ public enum FindingCode {
       "troubleshooting.md#a-certificate-expires"),
   CLAIM_DELETED(
       "A claim was deleted, and lasts only while its pods run. Kubernetes cannot cancel that.",
-      "To keep the data, delete the pods, and run `ashlar trash restore --replace`. If the volume"
+      "To keep the data, delete the pods, and run `ashlar restore`. If the volume"
           + " has no trash, set its `keep-deleted` first.",
       "restore.md#a-claim-was-deleted-or-created-again"),
   CLAIM_FORKED(
@@ -65,7 +65,7 @@ public enum FindingCode {
       "restore.md#choose-at-a-fork"),
   CLAIM_RECREATED(
       "A claim was deleted and created again with a new volume, while its data is in the trash.",
-      "Run `ashlar trash restore --replace` before that volume expires. If the empty start was"
+      "Run `ashlar restore` before that volume expires. If the empty start was"
           + " intended, label the claim `ashlar.io/restore-from=none`.",
       "restore.md#a-claim-was-deleted-or-created-again"),
   CLOCK_SKEW(

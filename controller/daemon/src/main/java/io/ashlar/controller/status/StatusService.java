@@ -13,7 +13,7 @@ import io.ashlar.controller.placement.space.Ledger;
 import io.ashlar.controller.placement.space.Room;
 import io.ashlar.controller.platform.FileSystemUse;
 import io.ashlar.controller.protection.BackupContext;
-import io.ashlar.controller.protection.repository.BackupRecords;
+import io.ashlar.controller.protection.LastBackups;
 import io.ashlar.controller.state.BackupRecord;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Share;
@@ -476,18 +476,16 @@ public final class StatusService {
 
   /** Of the volumes that are not exempt, none has a good backup. */
   private boolean hasNoBackup(List<VolumeFindings.Volume> volumes) {
-    Optional<BackupRecords> catalog =
-        backups.map(BackupContext::catalog).filter(BackupRecords::isLoaded);
+    Optional<LastBackups> last =
+        backups.filter(it -> it.catalog().isLoaded()).map(LastBackups::new);
     List<VolumeRecord> wanting =
         volumes.stream()
             .flatMap(it -> cluster.cachedVolume(it.subject().id()).stream())
             .filter(it -> !VolumeParameter.BACKUP_EXEMPT.isTrueIn(it.spec().settings()))
             .toList();
-    return catalog.isPresent()
+    return last.isPresent()
         && !wanting.isEmpty()
-        && wanting.stream()
-            .flatMap(it -> catalog.get().ofVolume(it.id().value()).stream())
-            .noneMatch(BackupRecord::good);
+        && wanting.stream().allMatch(it -> last.get().of(it).isEmpty());
   }
 
   private Status.Capacity capacity(List<NodeStatus> nodes, List<VolumeRecord> volumes) {

@@ -8,6 +8,7 @@ paths:
         - {name: after, in: query, schema: {type: string}}
         - {name: volume, in: query, schema: {type: string}}
         - {name: target, in: query, schema: {type: string}}
+        - {name: groupName, in: query, schema: {type: string}, description: Only the members of groups with this name.}
         - {name: newestOf, in: query, schema: {type: string}, description: "NAMESPACE/CLAIM. Only the newest intact backup from which its data descends; 409 if its history does not decide that."}
       responses:
         "200":
@@ -69,6 +70,7 @@ components:
         claim: {type: string}
         schedule: {type: string}
         group: {type: string, description: "Shared by the backups of one instant, or empty."}
+        groupName: {type: string, description: "The name that the members of its group share, or empty."}
         state: {type: string, enum: [pending, running, ready, failed, deleting]}
         message: {type: string, description: "Why the last attempt failed."}
         stalled: {type: boolean, description: "Retries keep failing for a reason that needs an operator."}

@@ -7,6 +7,7 @@ paths:
         - {name: limit, in: query, description: Snapshots of a page at most., schema: {type: integer, minimum: 1, maximum: 1000, default: 500}}
         - {name: after, in: query, description: What the page before said is next., schema: {type: string}}
         - {name: volume, in: query, description: "Only those of this volume, given by its id or name.", schema: {type: string}}
+        - {name: groupName, in: query, description: Only the members of groups with this name., schema: {type: string}}
       responses:
         "200":
           description: A page.
@@ -90,4 +91,5 @@ components:
         reclaimableBytes: {type: integer, description: "The disk space that deleting only this snapshot would free on each replica, after compression. Up to 20 seconds old; missing until a replica has measured it."}
         created: {type: string, format: date-time, description: When it was asked for.}
         group: {type: string, description: Of the snapshots that are of the same moment; missing if there are none.}
+        groupName: {type: string, description: The name that the members of its group share; missing without a group.}
         recovered: {type: boolean, description: "True if it lost its name in a metadata recovery, else missing. Its creation time is that of the recovery."}

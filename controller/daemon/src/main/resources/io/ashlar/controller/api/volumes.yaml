@@ -175,6 +175,7 @@ components:
         copiesToWrite: {type: integer, description: "In-sync copies that writes need."}
         faults: {type: array, items: {$ref: "#/components/schemas/Fault"}}
         comparison: {$ref: "#/components/schemas/ReplicaComparison"}
+        lastBackupAt: {type: string, format: date-time, description: The time of the newest intact backup from which its data descends; missing without one.}
         inTrash: {type: boolean, description: "Only of a deleted volume. If false, only its snapshots or clones remain."}
         claim: {$ref: "#/components/schemas/Claim"}
         attachedNodes:

@@ -134,7 +134,8 @@ final class ApiContractTest {
                     null,
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty()))
+                    Optional.empty(),
+                    null))
             .stream()
             .flatMap(resource -> resource.routes().stream())
             .map(ApiContractTest::text)

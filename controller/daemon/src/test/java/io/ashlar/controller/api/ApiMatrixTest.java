@@ -12,6 +12,7 @@ import io.ashlar.csi.v1.VolumeContentSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -95,6 +96,7 @@ final class ApiMatrixTest {
         api.admin(
                 "POST /snapshots {'name':'%s-snapshot','volume':'%s'}".formatted(namespace, volume))
             .text("id");
+    api.admin("POST /snapshots {'name':'%s-spare','volume':'%s'}".formatted(namespace, volume));
     String backup =
         api.admin(
                 "POST /backups {'name':'%s-backup','target':'offsite','volumes':['%s']}"
@@ -236,6 +238,37 @@ final class ApiMatrixTest {
         api.send(User.TENANT, "POST /snapshots {'name':'same','volume':'shop:restored'}");
     assertThat(conflict.status()).isEqualTo(409);
     assertRevealsNothing(conflict, "bank", bank);
+  }
+
+  @Test
+  @Order(4)
+  void aTenantBacksUpAndDeletesOnlyWhatItMade() throws Exception {
+    String request = "POST /backups {'name':'ours','volumes':['%s:data','%<s:restored']}";
+    assertThat(api.send(User.OTHER_TENANT, request.formatted("bank")).status()).isEqualTo(200);
+    assertThat(api.send(User.TENANT, request.formatted("shop")).status()).isEqualTo(200);
+    await(
+        () ->
+            api.admin("GET /backups?groupName=ours")
+                .json()
+                .findValuesAsText("state")
+                .equals(Collections.nCopies(4, "ready")));
+
+    JsonNode own = api.send(User.TENANT, "GET /backups?groupName=ours").json().path("items");
+    assertThat(own.findValuesAsText("namespace")).containsExactly("shop", "shop");
+    assertThat(api.send(User.TENANT, "GET /backups/ours").body())
+        .contains("is a group", "shop/data")
+        .doesNotContain("bank");
+    assertThat(api.send(User.TENANT, "GET /volumes/shop:data").text("lastBackupAt"))
+        .isEqualTo(own.get(0).path("createdAt").asText());
+    for (String id : own.findValuesAsText("id")) {
+      assertThat(api.send(User.TENANT, "DELETE /backups/" + id).status()).isEqualTo(204);
+    }
+
+    String scheduled = "hourly-20260301-140000-3e9a71c4";
+    String take = "POST /snapshots {'name':'%s','volume':'shop:data'}".formatted(scheduled);
+    assertThat(api.send(User.TENANT, take).status()).isEqualTo(400);
+    api.admin(take);
+    assertThat(api.send(User.TENANT, "DELETE /snapshots/" + scheduled).status()).isEqualTo(403);
   }
 
   @Test

@@ -84,8 +84,17 @@ final class Administrator {
 
   /** Until the status is OK. */
   void repair() {
+    repairExcept(Set.of());
+  }
+
+  /** Leaves these findings to the user who is dealing with them. */
+  void repairExcept(Set<FindingCode> left) {
     timeline.run(Duration.ofMinutes(1));
-    follow(it -> it.severity() != Finding.Severity.INFO || it.kind() == FindingCode.NODE_CORDONED);
+    follow(
+        it ->
+            !left.contains(it.kind())
+                && (it.severity() != Finding.Severity.INFO
+                    || it.kind() == FindingCode.NODE_CORDONED));
   }
 
   /** Leaves a shortage of space or nodes for the next faults to meet. */

@@ -224,7 +224,6 @@ final class BackupRemediesTest {
   void aFailedDrillIsRepeatedWithoutWaitingForTheNextBackup() {
     ScheduleSpec daily = Application.drills(volume.value(), "@daily");
     site.call(() -> site.backups().schedules().put("drilled", daily));
-    timeline.run(site.untilMidnight().minusSeconds(5));
     site.await("a backup", () -> backups().list().stream().anyMatch(BackupRecord::good));
     site.movers.targetDown = true;
     site.movers.targetRefuses = true;

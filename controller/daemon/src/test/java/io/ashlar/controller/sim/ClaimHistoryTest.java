@@ -425,7 +425,7 @@ final class ClaimHistoryTest {
     schedule("@daily", "*", true, 0, "");
     passNight();
 
-    assertThat(original.content.manifests).hasSize(2);
+    assertThat(original.content.manifests).as("the first run and the night's").hasSize(4);
     assertThat(site.backUp(volumes.getFirst()).good()).isTrue();
     assertThatThrownBy(() -> site.snapshot(volumes.getFirst())).hasMessageContaining("memory");
   }

@@ -52,7 +52,7 @@ final class ClaimSchedulesTest {
         SchedulePolicySpec.KIND,
         "",
         "teams",
-        new SchedulePolicySpec(List.of("sh*"), targets, null, null, schedules));
+        new SchedulePolicySpec(List.of("sh*"), targets, null, null, schedules, null, null));
   }
 
   private ScheduleSpec inEffect(ClaimScheduleStatus status) {
@@ -79,20 +79,22 @@ final class ClaimSchedulesTest {
 
     allow(List.of(ModelSite.TARGET), 5);
     assertThat(ready(settled("nightly"))).isEqualTo("True");
+    timeline.runUntilCalm();
+    assertThat(target.of(volume)).as("the first backup").hasSize(1);
     passNight();
-    assertThat(target.of(volume)).hasSize(1);
+    assertThat(target.of(volume)).hasSize(2);
     assertThat(settled("nightly").lastRun()).isNotNull();
 
     allow(List.of(), 5);
     assertThat(settled("nightly").message()).endsWith("The schedule is suspended");
     passNight();
-    assertThat(target.of(volume)).hasSize(1);
+    assertThat(target.of(volume)).hasSize(2);
     assertThat(site.client().findingCodes()).contains("ScheduleFailed");
 
     allow(List.of(ModelSite.TARGET), 5);
     assertThat(settled("nightly").message()).isEmpty();
     timeline.runUntilCalm();
-    assertThat(target.of(volume)).hasSize(2);
+    assertThat(target.of(volume)).hasSize(3);
   }
 
   private void passNight() {

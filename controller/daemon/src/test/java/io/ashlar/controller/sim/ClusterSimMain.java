@@ -146,6 +146,11 @@ public final class ClusterSimMain {
     run(seed, Preset.DIVERGENCE);
   }
 
+  static void runRestoresSeed(long seed) {
+    captureLog(false);
+    run(seed, Preset.RESTORES);
+  }
+
   static void runAgedSeed(long seed) {
     captureLog(false);
     run(seed, Preset.AGED);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.controller.platform.orchestrator.Claims;
 import io.ashlar.controller.protection.restore.NamespacePlan.Action;
 import io.ashlar.controller.protection.restore.NamespacePlan.Step;
+import io.ashlar.controller.sim.ModelRepositories.Bucket;
 import io.ashlar.controller.status.Finding;
 import io.ashlar.controller.status.FindingCode;
 import io.ashlar.labels.ClaimMetadata;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,7 +82,7 @@ final class DeletedClaimsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "24h, false, goes to the trash, ashlar trash restore ID --replace",
+    "24h, false, goes to the trash, ashlar restore shop/data",
     "0,   false, is destroyed,      ashlar volume set ID keep-deleted=24h",
     "0,   true,  stays in a released PersistentVolume, ''"
   })
@@ -106,14 +108,30 @@ final class DeletedClaimsTest {
     long expires = site.record(real).trash().orElseThrow().expiresMillis();
     assertThat(finding.message())
         .contains("shop/data", real.value(), Instant.ofEpochSecond(expires / 1000).toString());
-    assertThat(finding.command()).isEqualTo("ashlar trash restore %s --replace".formatted(real));
+    assertThat(finding.command()).isEqualTo("ashlar restore shop/data");
     assertThat(onlyStep().action()).isEqualTo(Action.REPLACE);
     assertThat(onlyStep().point().orElseThrow().id()).isEqualTo(real.value());
 
-    replaceWith(real, "data");
+    site.call(() -> site.restore(ModelSite.restoreOf(Set.of("data"), Optional.empty(), "", "")));
+    site.await("the replacement", () -> real.equals(site.workloads.bound.get("data")));
+    timeline.runUntilCalm();
     site.expect(real, token, "after the replacement");
     assertThat(findings(FindingCode.CLAIM_RECREATED)).isEmpty();
     assertThat(onlyStep().action()).isEqualTo(Action.KEEP);
+  }
+
+  @Test
+  void theTrashNeedsNoBucket() {
+    var _ = deleted(claim("data"));
+    Bucket bucket = new Bucket();
+    SiteTargets targets = new SiteTargets(site, timeline);
+    site.restartController();
+    site.call(() -> site.backups().targets().delete(ModelSite.TARGET));
+    targets.set("second", bucket);
+    bucket.lost = true;
+
+    assertThat(onlyStep().action()).isEqualTo(Action.TRASH);
+    assertThatThrownBy(() -> site.plan("", true)).hasMessageContaining("is unavailable");
   }
 
   @Test
@@ -125,7 +143,7 @@ final class DeletedClaimsTest {
 
     assertThat(findings(FindingCode.CLAIM_RECREATED))
         .extracting(Finding::command)
-        .containsExactly("ashlar backup restore-namespace shop");
+        .containsExactly("ashlar restore shop");
   }
 
   @Test

@@ -89,7 +89,7 @@ final class HoldsTest {
     site.delete(goes);
     passNights(2);
     assertThat(target.of(goes)).isEmpty();
-    assertThat(target.of(stays)).hasSize(5);
+    assertThat(target.of(stays)).as("the first run and five nights").hasSize(6);
   }
 
   @Test
@@ -121,7 +121,7 @@ final class HoldsTest {
     site.delete(first);
     VolumeId second = claim("db", Map.of());
     passNights(1);
-    assertThat(target.of(first)).hasSize(2);
+    assertThat(target.of(first)).as("the first run and two nights").hasSize(3);
     assertThat(target.of(second)).hasSize(1);
   }
 

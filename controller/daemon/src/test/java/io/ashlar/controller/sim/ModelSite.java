@@ -1,5 +1,6 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.controller.cluster.request.Once;
 import io.ashlar.controller.csi.CsiBackups;
 import io.ashlar.controller.csi.CsiCalls;
 import io.ashlar.controller.metadata.ClusterStore;
@@ -328,7 +329,7 @@ final class ModelSite {
     world.kubernetes.bindings.put(volume, world.kubernetes.stateOf(NAMESPACE, claim));
   }
 
-  /** What {@code backup restore-namespace} would do. */
+  /** What {@code ashlar restore} would do. */
   List<NamespacePlan.Step> plan(String selector, boolean backupsOnly, String... excluded) {
     var request =
         new NamespacePlan.Request(
@@ -361,16 +362,18 @@ final class ModelSite {
   }
 
   /** As {@code ashlar restore --yes --no-wait}. */
-  void restore(NamespacePlan.Request request) {
+  List<NamespaceRestore.Begun> restore(NamespacePlan.Request request) {
     BackupContext own = backups();
     BackupContext onKubernetes =
         new BackupContext(own.services(), own.catalog(), own.channels(), workloads, own.events());
-    var _ = new NamespaceRestore(onKubernetes, request, "", "", _ -> Map.of()).begin(plan(request));
+    return new NamespaceRestore(onKubernetes, request, "", "", _ -> Map.of())
+        .begin(plan(request), Once.UNCONDITIONAL);
   }
 
   NamespacePlan plan(NamespacePlan.Request request) {
     return restores()
-        .plan(request, it -> world.kubernetes.bindings.containsKey(it.id()), (all, _) -> all);
+        .planner(it -> world.kubernetes.bindings.containsKey(it.id()), (all, _) -> all)
+        .plan(request, backups().deadline());
   }
 
   /** Starts a pod, unless one runs, and returns what it reads. */

@@ -230,6 +230,7 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
             pod.volumes.contains(volume)
                 || pod.claims.stream().map(bound::get).anyMatch(volume::equals));
     bound.values().remove(volume);
+    elsewhere.values().remove(volume);
     attachments.remove(volume);
     world.kubernetes.bindings.remove(volume);
   }
@@ -316,6 +317,12 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
   @Override
   public Optional<ClaimTemplate> templateOf(VolumeRecord volume) {
+    for (Map.Entry<String, VolumeId> claim : elsewhere.entrySet()) {
+      if (claim.getValue().equals(volume.id())) {
+        String[] name = claim.getKey().split("/");
+        return Optional.of(template(name[1]).named(name[0], name[1]));
+      }
+    }
     return claimOf(volume).map(ModelWorkloads::template);
   }
 

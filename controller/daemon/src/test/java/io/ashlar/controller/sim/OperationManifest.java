@@ -25,7 +25,8 @@ record OperationManifest(ModelSite site, String namespace, String name, Operatio
             verb instanceof OperationSpec.Rewind it ? it : null,
             verb instanceof OperationSpec.Replace it ? it : null,
             verb instanceof OperationSpec.Restore it ? it : null,
-            verb instanceof OperationSpec.Branch it ? it : null));
+            verb instanceof OperationSpec.Branch it ? it : null,
+            verb instanceof OperationSpec.RestoreClaims it ? it : null));
   }
 
   OperationManifest renamed() {

@@ -90,7 +90,7 @@ final class OperatorClaimsTest {
     backUpAndDelete(instance("db-2", "primary"));
 
     assertThatThrownBy(() -> instance("db-1", ""))
-        .hasMessageContainingAll("shop/db-2", "Cluster/db", "restore-namespace shop");
+        .hasMessageContainingAll("shop/db-2", "Cluster/db", "ashlar restore shop");
     assertThat(site.read(site.provision("db-1", Map.of("ashlar.io/restore-from", "none"))))
         .isZero();
   }

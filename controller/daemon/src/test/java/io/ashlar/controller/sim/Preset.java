@@ -22,6 +22,7 @@ enum Preset {
   QUARANTINES,
   CLOUD,
   AGED,
+  RESTORES,
   /** As the first, beneath {@link StandingConditions}. */
   STANDING;
 
@@ -47,6 +48,7 @@ enum Preset {
       case ADOPTIONS -> new AdoptionScenario(run)::run;
       case IDENTITY -> new IdentityScenario(run)::run;
       case CLOUD -> new PoolClaimScenario(run)::run;
+      case RESTORES -> new RestoreScenario(run)::run;
       case AGED -> new AgedScenario(run)::run;
       case QUARANTINES -> new QuarantineScenario(run)::run;
       case EXPAND -> new AutoExpandScenario(run)::run;

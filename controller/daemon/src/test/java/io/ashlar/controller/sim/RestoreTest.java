@@ -2,6 +2,7 @@ package io.ashlar.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.controller.protection.LastBackups;
 import io.ashlar.controller.protection.RestoreOverClaim;
 import io.ashlar.controller.protection.backup.Backups;
 import io.ashlar.controller.protection.restore.NamespacePlan;
@@ -17,6 +18,7 @@ import io.ashlar.controller.status.usage.Usage;
 import io.ashlar.controller.status.usage.UsageService;
 import io.ashlar.controller.volume.ClaimName;
 import io.ashlar.model.VolumeId;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -297,6 +299,36 @@ final class RestoreTest {
       assertThat(site.read(site.workloads.elsewhere.get("copy" + run + "/data")))
           .isEqualTo(old.getFirst());
     }
+  }
+
+  @Test
+  void onlyTheFirstScheduleOfANameStartsAtOnce() {
+    var _ = write();
+    ScheduleSpec spec = Application.drills("*", "0 3 1 1 *");
+    long start = site.now();
+    for (int creation = 0; creation < 2; creation++) {
+      site.call(() -> site.backups().schedules().put("yearly", spec));
+      timeline.run(Duration.ofMinutes(5));
+      site.call(() -> site.backups().schedules().delete("yearly"));
+
+      assertThat(site.backups().backups().list())
+          .hasSize(3)
+          .allMatch(it -> it.good() && it.createdMillis() - start < 60_000);
+    }
+  }
+
+  @Test
+  void aRestoredClaimCountsAsBackedUp() {
+    var _ = write();
+    assertThat(new LastBackups(site.backups()).of(site.record(volume("data")))).isEmpty();
+    backUpAll("nightly");
+    restore(at(now(), ""));
+
+    assertThat(
+            new LastBackups(site.backups())
+                .of(site.record(volume("data")))
+                .map(BackupRecord::groupName))
+        .contains("nightly");
   }
 
   @Test

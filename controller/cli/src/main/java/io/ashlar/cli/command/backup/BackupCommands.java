@@ -13,12 +13,14 @@ import io.ashlar.cli.command.ClaimSelection;
 import io.ashlar.cli.command.Confirmation;
 import io.ashlar.cli.command.JobVerb;
 import io.ashlar.cli.command.ListVerb;
+import io.ashlar.cli.command.Points;
 import io.ashlar.cli.command.RepeatGuard;
 import io.ashlar.cli.command.Verb;
 import io.ashlar.cli.support.ExitCodes;
 import io.ashlar.cli.support.Failure;
 import io.ashlar.cli.view.BackupView;
 import io.ashlar.cli.view.DrillView;
+import io.ashlar.cli.view.GroupView;
 import io.ashlar.cli.view.JobProgress;
 import io.ashlar.cli.view.Terminal;
 import io.ashlar.cli.view.View;
@@ -72,7 +74,8 @@ public final class BackupCommands {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "Lists the backups in all targets, oldest first.")
+      description =
+          "Lists the backups in all targets, oldest first. -o wide lists the members of groups.")
   static final class Listing extends ListVerb<Backup> {
     @Option(
         names = "--volume",
@@ -85,17 +88,27 @@ public final class BackupCommands {
 
     @Mixin private ClaimFilter claims;
 
+    private final GroupView<Backup> groups = GroupView.ofBackups();
+
     Listing() {
       super(VIEW, Backup::id);
     }
 
     @Override
     protected ItemList<Backup> fetch(Api api) throws Failure, InterruptedException {
-      return ItemList.of(
-              api.all(Operations.listBackups().volume(volume).target(target), Backup::createdAt))
-          .filter(
-              claims.byClaim(
-                  api, it -> Optional.of(ClaimFilter.claim(it.namespace(), it.claim()))));
+      ItemList<Backup> all =
+          ItemList.of(
+                  api.all(
+                      Operations.listBackups().volume(volume).target(target), Backup::createdAt))
+              .filter(
+                  claims.byClaim(
+                      api, it -> Optional.of(ClaimFilter.claim(it.namespace(), it.claim()))));
+      return isCompact(api) ? groups.collapse(all) : all;
+    }
+
+    @Override
+    protected View<Backup> view(Api api) {
+      return isCompact(api) ? groups : VIEW;
     }
   }
 
@@ -113,7 +126,7 @@ public final class BackupCommands {
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      printNamed(backups, name -> api.call(Operations.getBackup(name)), VIEW);
+      printGroups(backups, name -> Points.backups(api, name), VIEW);
     }
   }
 
@@ -227,7 +240,22 @@ public final class BackupCommands {
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      String id = api.call(Operations.verifyBackup(backup)).id();
+      List<Backup> results = new ArrayList<>();
+      List<Backup> members = Points.backups(api, backup);
+      for (Backup member : members) {
+        api.send(Operations.verifyBackup(member.id()));
+      }
+      for (Backup member : members) {
+        results.add(await(api, member.id()));
+      }
+      if (results.size() == 1) {
+        print(results.getFirst(), VIEW);
+      } else {
+        printList(results, VIEW);
+      }
+    }
+
+    private Backup await(Api api, String id) throws Failure, InterruptedException {
       Backup result =
           follow(
               api,
@@ -249,7 +277,7 @@ public final class BackupCommands {
             "This does not show that it is damaged. 'ashlar backup target list' shows whether its"
                 + " target is available.");
       }
-      print(result, VIEW);
+      return result;
     }
   }
 
@@ -272,8 +300,8 @@ public final class BackupCommands {
     protected void run(Api api) throws Failure, InterruptedException {
       Map<String, Backup> byId = new LinkedHashMap<>();
       for (String backup : backups) {
-        Backup found = api.call(Operations.getBackup(backup));
-        byId.put(found.id(), found);
+        Points.oneGroup(Points.backups(api, backup), Backup::group, backup)
+            .forEach(it -> byId.put(it.id(), it));
       }
       if (!yes) {
         Confirmation.askToDelete(byId.values().stream().map(Delete::describe).toList());
@@ -285,7 +313,12 @@ public final class BackupCommands {
 
     private static String describe(Backup backup) {
       return Terminal.printable(
-          "backup %s of volume %s".formatted(backup.name(), backup.volumeName()));
+          "backup %s of %s"
+              .formatted(
+                  backup.name(),
+                  backup.claim().isEmpty()
+                      ? "volume " + backup.volumeName()
+                      : "claim " + backup.namespace() + "/" + backup.claim()));
     }
 
     private void delete(Api api, Backup found) throws Failure, InterruptedException {

@@ -13,7 +13,6 @@ import io.ashlar.cli.client.generated.RestoreRun;
 import io.ashlar.cli.command.Confirmation;
 import io.ashlar.cli.command.OperationWait;
 import io.ashlar.cli.support.Failure;
-import io.ashlar.cli.support.Program;
 import io.ashlar.cli.view.OperationView;
 import io.ashlar.cli.view.RestorePlanView;
 import io.ashlar.cli.view.Terminal;
@@ -94,8 +93,7 @@ abstract class PlannedRestore extends RestoreCommands.RestoreVerb {
     if (plan.claims().stream().allMatch(it -> it.action().equals("keep"))) {
       notes()
           .println(
-              "Nothing was restored: all claims exist. To return to an earlier time, use '"
-                  + Program.name()
+              "Nothing was restored: all claims exist. To return to an earlier time, use 'ashlar"
                   + " restore' with --at.");
       return;
     }

@@ -10,6 +10,7 @@ import io.ashlar.cli.client.generated.Operations;
 import io.ashlar.cli.command.JobVerb;
 import io.ashlar.cli.command.ListVerb;
 import io.ashlar.cli.command.NamedResource;
+import io.ashlar.cli.kit.SecretGrants;
 import io.ashlar.cli.support.Failure;
 import io.ashlar.cli.view.JobProgress;
 import io.ashlar.cli.view.TargetView;
@@ -140,7 +141,13 @@ final class TargetCommands extends NamedResource<BackupTarget> {
               ? BackupTargetSpec.builder()
               : existing(api, Operations.getBackupTarget(name), "a URL").spec().toBuilder();
       Optional.ofNullable(url).ifPresent(spec::url);
-      api.send(Operations.putBackupTarget(name, options.applyTo(spec)));
+      BackupTargetSpec wanted = options.applyTo(spec);
+      if (api.kubernetes().isPresent()) {
+        SecretGrants grants = new SecretGrants(api.kubernetes().get());
+        grants.grant(wanted.secret().orElse(""));
+        grants.grant(wanted.keySecret().orElse(""));
+      }
+      api.send(Operations.putBackupTarget(name, wanted));
       if (!await(api).spec().readOnly().orElse(false)) {
         remindOfKey(api);
       }

@@ -7,14 +7,19 @@ import io.ashlar.cli.claim.RemoteObjects;
 import io.ashlar.cli.client.Api;
 import io.ashlar.cli.client.Kubernetes;
 import io.ashlar.cli.client.binding.Document;
+import io.ashlar.cli.command.ClaimSelection;
 import io.ashlar.cli.command.Migrations;
 import io.ashlar.cli.command.TerminalOperator;
 import io.ashlar.cli.command.Verb;
 import io.ashlar.cli.migrate.Migration;
 import io.ashlar.cli.migrate.MigrationRequest;
+import io.ashlar.cli.migrate.SelectedClaims;
+import io.ashlar.cli.support.ExitCodes;
 import io.ashlar.cli.support.Failure;
 import io.ashlar.model.ByteSizes;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,14 +29,23 @@ import picocli.CommandLine.Parameters;
     name = "migrate",
     mixinStandardHelpOptions = true,
     description = {
-      "Moves a claim to Ashlar, or to another Ashlar class.",
+      "Moves claims to Ashlar, or to another Ashlar class.",
       "Copies while the workload runs, stops it for a last pass, verifies the copy, binds the same"
           + " claim name to it, and starts the workload. The old volume is kept. After an"
           + " interruption, repeat the command. --timeout limits each wait, but not the copying."
     })
-public final class MigrateCommand extends Verb {
-  @Parameters(paramLabel = "NAMESPACE/CLAIM", description = "The PersistentVolumeClaim.")
-  private String claim;
+public final class MigrateCommand extends Verb implements ClaimSelection.User {
+  @Parameters(
+      arity = "0..*",
+      paramLabel = "NAMESPACE/CLAIM",
+      description = "The claims, which move one after the other. Default: all of the namespace.")
+  private List<String> claims = new ArrayList<>();
+
+  @Option(
+      names = {"-l", "--selector"},
+      paramLabel = "LABELS",
+      description = "Only the namespace's claims with these labels.")
+  private String selector = "";
 
   @Option(
       names = "--storage-class",
@@ -77,7 +91,7 @@ public final class MigrateCommand extends Verb {
 
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
-    ClaimId id = ClaimId.parse(claim);
+    require(claims.isEmpty() || selector.isEmpty(), "give either claims or --selector");
     require(
         sectorSize.matches("|512|4096"),
         "invalid --sector-size '%s': expected 512 or 4096",
@@ -89,14 +103,46 @@ public final class MigrateCommand extends Verb {
         new MigrationRequest(storageClass, quantity(size), sectorSize, copyOnly);
     require(api.kubernetes().isPresent(), "migrate needs 'kubectl ashlar'");
     Kubernetes kubernetes = api.kubernetes().orElseThrow();
-    Migration.Outcome outcome;
+    List<ClaimId> ids =
+        claims.isEmpty()
+            ? SelectedClaims.in(kubernetes, namespace().orElseThrow(), selector)
+            : named();
+    require(ids.size() == 1 || size.isEmpty(), "--size applies to one claim");
+    List<Migration.Outcome> outcomes = new ArrayList<>();
     try (TerminalOperator operator = new TerminalOperator(notes(), yes, timeout())) {
-      Migration migration =
-          new Migration(new RemoteObjects(kubernetes), kubernetes.namespace(), id, image, operator)
-              .withOperatorPaused(operatorPaused);
-      outcome = rollback ? migration.rollBack() : migration.migrate(request);
+      for (ClaimId id : ids) {
+        if (ids.size() > 1) {
+          operator.announce("Claim " + id);
+        }
+        Migration migration =
+            new Migration(
+                    new RemoteObjects(kubernetes), kubernetes.namespace(), id, image, operator)
+                .withOperatorPaused(operatorPaused);
+        if (!rollback) {
+          outcomes.add(migration.migrate(request));
+        } else if (!claims.isEmpty() || migration.isRecorded()) {
+          outcomes.add(migration.rollBack());
+        }
+      }
+    } finally {
+      // Also after a failure, the user needs to know which claims have moved.
+      if (!outcomes.isEmpty()) {
+        print(
+            Document.listOfRecords(outcomes),
+            outcomes.stream().map(Migrations::text).collect(Collectors.joining()));
+      }
     }
-    print(Document.listOfRecords(List.of(outcome)), Migrations.text(outcome));
+    if (outcomes.isEmpty()) {
+      throw new Failure(ExitCodes.NOT_FOUND, "no selected claim has a migration to roll back");
+    }
+  }
+
+  private List<ClaimId> named() throws Failure, InterruptedException {
+    List<ClaimId> ids = new ArrayList<>();
+    for (String claim : claims) {
+      ids.add(ClaimId.parse(claim.contains("/") ? claim : namespace().orElse("") + "/" + claim));
+    }
+    return ids;
   }
 
   /** Rounded up to whole mebibytes. */

@@ -9,9 +9,11 @@ import io.ashlar.cli.client.generated.Snapshot;
 import io.ashlar.cli.command.ClaimFilter;
 import io.ashlar.cli.command.ClaimSelection;
 import io.ashlar.cli.command.ListVerb;
+import io.ashlar.cli.command.Points;
 import io.ashlar.cli.command.RepeatGuard;
 import io.ashlar.cli.command.Verb;
 import io.ashlar.cli.support.Failure;
+import io.ashlar.cli.view.GroupView;
 import io.ashlar.cli.view.SnapshotView;
 import io.ashlar.cli.view.View;
 import java.util.List;
@@ -44,7 +46,7 @@ public final class SnapshotCommands {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "Lists snapshots, the oldest first.")
+      description = "Lists snapshots, the oldest first. -o wide lists the members of groups.")
   static final class Listing extends ListVerb<Snapshot> {
     @Option(
         names = "--volume",
@@ -55,14 +57,23 @@ public final class SnapshotCommands {
 
     @Mixin private ClaimFilter claims;
 
+    private final GroupView<Snapshot> groups = GroupView.ofSnapshots();
+
     Listing() {
       super(VIEW, Snapshot::id);
     }
 
     @Override
     protected ItemList<Snapshot> fetch(Api api) throws Failure, InterruptedException {
-      return ItemList.of(api.all(Operations.listSnapshots().volume(volume), Snapshot::created))
-          .filter(claims.byClaim(api, Snapshot::claim));
+      ItemList<Snapshot> all =
+          ItemList.of(api.all(Operations.listSnapshots().volume(volume), Snapshot::created))
+              .filter(claims.byClaim(api, Snapshot::claim));
+      return isCompact(api) ? groups.collapse(all) : all;
+    }
+
+    @Override
+    protected View<Snapshot> view(Api api) {
+      return isCompact(api) ? groups : VIEW;
     }
   }
 
@@ -80,7 +91,7 @@ public final class SnapshotCommands {
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      printNamed(snapshots, name -> api.call(Operations.getSnapshot(name)), VIEW);
+      printGroups(snapshots, name -> Points.snapshots(api, name), VIEW);
     }
   }
 

@@ -1,9 +1,13 @@
 package io.ashlar.cli.command.snapshot;
 
+import io.ashlar.cli.client.Api;
 import io.ashlar.cli.client.binding.Call;
 import io.ashlar.cli.client.generated.Operations;
 import io.ashlar.cli.client.generated.Snapshot;
 import io.ashlar.cli.command.Deletion;
+import io.ashlar.cli.command.Points;
+import io.ashlar.cli.support.Failure;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -25,8 +29,12 @@ final class SnapshotDelete extends Deletion<Snapshot> {
   private List<String> snapshots;
 
   @Override
-  protected List<Call<Snapshot>> find() {
-    return snapshots.stream().map(Operations::getSnapshot).toList();
+  protected List<Snapshot> find(Api api) throws Failure, InterruptedException {
+    List<Snapshot> found = new ArrayList<>();
+    for (String name : snapshots) {
+      found.addAll(Points.oneGroup(Points.snapshots(api, name), Snapshot::group, name));
+    }
+    return found;
   }
 
   @Override
@@ -36,7 +44,13 @@ final class SnapshotDelete extends Deletion<Snapshot> {
 
   @Override
   protected String describe(Snapshot found) {
-    return "snapshot %s of volume %s, taken %s"
-        .formatted(found.name(), found.volumeName(), found.created());
+    return "snapshot %s of %s, taken %s"
+        .formatted(
+            found.name(),
+            found
+                .claim()
+                .map(it -> "claim " + it.namespace() + "/" + it.name())
+                .orElse("volume " + found.volumeName()),
+            found.created());
   }
 }

@@ -9,7 +9,6 @@ import io.ashlar.cli.command.ClaimFilter;
 import io.ashlar.cli.command.ListVerb;
 import io.ashlar.cli.support.Failure;
 import io.ashlar.cli.view.CompactVolumeView;
-import io.ashlar.cli.view.Format;
 import io.ashlar.cli.view.View;
 import io.ashlar.cli.view.VolumeView;
 import picocli.CommandLine.Command;
@@ -94,10 +93,6 @@ public final class VolumeCommands {
     @Override
     protected View<Volume> view(Api api) {
       return isCompact(api) ? new CompactVolumeView() : VIEW;
-    }
-
-    private boolean isCompact(Api api) {
-      return format() == Format.table && api.kubernetes().isPresent();
     }
   }
 }

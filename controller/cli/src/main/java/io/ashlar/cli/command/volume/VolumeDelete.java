@@ -8,6 +8,7 @@ import io.ashlar.cli.command.Deletion;
 import io.ashlar.cli.support.Failure;
 import io.ashlar.cli.view.VolumeView;
 import io.ashlar.model.ByteSizes;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -30,8 +31,12 @@ final class VolumeDelete extends Deletion<Volume> {
   private List<String> volumes;
 
   @Override
-  protected List<Call<Volume>> find() {
-    return volumes.stream().map(Operations::getVolume).toList();
+  protected List<Volume> find(Api api) throws Failure, InterruptedException {
+    List<Volume> found = new ArrayList<>();
+    for (String name : volumes) {
+      found.add(api.call(Operations.getVolume(name)));
+    }
+    return found;
   }
 
   @Override

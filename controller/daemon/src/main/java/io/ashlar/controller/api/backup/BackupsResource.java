@@ -12,8 +12,10 @@ import io.ashlar.controller.api.http.Resource;
 import io.ashlar.controller.api.http.Resource.Route;
 import io.ashlar.controller.api.volume.VolumeRequests;
 import io.ashlar.controller.cluster.history.ClaimHistory;
+import io.ashlar.controller.cluster.history.Histories;
 import io.ashlar.controller.cluster.history.RestorePoint;
 import io.ashlar.controller.cluster.request.Page;
+import io.ashlar.controller.cluster.tenancy.TenantLimits;
 import io.ashlar.controller.metadata.Records.Versioned;
 import io.ashlar.controller.protection.backup.Backups;
 import io.ashlar.controller.state.BackupRecord;
@@ -42,11 +44,13 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
     return List.of(
         new Route(HandlerType.GET, "/backups", "backups were not listed", this::list)
             .alsoForTenants(),
-        new Route(HandlerType.POST, "/backups", "the backup was not started", this::create),
+        new Route(HandlerType.POST, "/backups", "the backup was not started", this::create)
+            .alsoForTenants(),
         new Route(HandlerType.GET, "/backups/{backup}", "the backup was not read", this::get)
             .alsoForTenants(),
         new Route(
-            HandlerType.DELETE, "/backups/{backup}", "the backup was not deleted", this::delete),
+                HandlerType.DELETE, "/backups/{backup}", "the backup was not deleted", this::delete)
+            .alsoForTenants(),
         new Route(
             HandlerType.POST,
             "/backups/{backup}/verify",
@@ -55,15 +59,21 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
   }
 
   private void list(Context exchange) {
-    Requests.requireOnly(exchange, Set.of("limit", "after", "volume", "target", "newestOf"));
+    Requests.requireOnly(
+        exchange, Set.of("limit", "after", "volume", "target", "groupName", "newestOf"));
     Optional<String> volume = Requests.query(exchange, "volume");
     Optional<String> target = Requests.query(exchange, "target");
+    Optional<String> group = Requests.query(exchange, "groupName");
     Stream<BackupRecord> wanted =
         Requests.query(exchange, "newestOf")
             .map(it -> newestOf(it, Scope.of(exchange)).stream())
             .orElseGet(() -> backups.list().stream())
             .filter(Scope.of(exchange)::sees)
             .filter(it -> target.map(it::isIn).orElse(true))
+            .filter(
+                it ->
+                    group.isEmpty()
+                        || (it.manifest().groupSize() > 1 && it.groupName().equals(group.get())))
             .filter(it -> volume.map(names(it.manifest().volume())::contains).orElse(true));
     Page<BackupRecord> page =
         Page.of(
@@ -118,22 +128,53 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
     NewBackup wanted = Json.read(exchange, NewBackup.class);
     VolumeRequests.requireName(wanted.name());
     require(wanted.volumes() != null && !wanted.volumes().contains(null), "volumes are required");
+    Scope scope = Scope.of(exchange);
     List<VolumeRecord> volumes =
-        wanted.volumes().stream().map(api.lookup()::require).map(Versioned::value).toList();
-    String target = wanted.target() == null ? backups.targets().onlyWritable() : wanted.target();
-    backups.targets().requireAvailable(target);
-    List<BackupRecord> created =
-        backups.create(
-            new Backups.Request(
-                wanted.name(),
-                target,
-                volumes,
-                "",
-                new BackupRecord.Options(wanted.full(), false)));
+        wanted.volumes().stream().map(scope::volume).map(Versioned::value).toList();
+    Backups.Request request =
+        scope.isTenant() ? ofTenant(wanted, volumes, scope) : ofAdmin(wanted, volumes);
+    List<BackupRecord> created = backups.create(request);
     if (created.stream().allMatch(it -> it.phase() == BackupRecord.Phase.READY)) {
       AuditLog.noteRoutine(exchange);
     }
     respond(exchange, created, "");
+  }
+
+  private Backups.Request ofAdmin(NewBackup wanted, List<VolumeRecord> volumes) {
+    String target = wanted.target() == null ? backups.targets().onlyWritable() : wanted.target();
+    backups.targets().requireAvailable(target);
+    return new Backups.Request(
+        wanted.name(), target, volumes, "", new BackupRecord.Options(wanted.full(), false));
+  }
+
+  /** A tenant does not get the reason why a target is unavailable, which names its location. */
+  private Backups.Request ofTenant(NewBackup wanted, List<VolumeRecord> volumes, Scope scope) {
+    scope.requireAdminFor(wanted.full(), "a full backup");
+    List<String> namespaces =
+        volumes.stream().flatMap(it -> scope.tenantOf(it).stream()).distinct().toList();
+    require(namespaces.size() == 1, "name one or more claims of one namespace");
+    TenantLimits limits = api.tenantLimits().apply(namespaces.getFirst());
+    List<BackupRecord> others =
+        backups.list().stream()
+            .filter(it -> Backups.isOfTenant(it) && scope.sees(it))
+            .filter(it -> it.phase() != BackupRecord.Phase.DELETING)
+            .filter(it -> !it.groupName().equals(wanted.name()))
+            .toList();
+    for (VolumeRecord volume : volumes) {
+      String claim = Histories.claimOf(volume);
+      limits.admitBackup(
+          volume, others.stream().filter(it -> Histories.claimOf(it).equals(claim)).count());
+    }
+    String target =
+        limits.target(Optional.ofNullable(wanted.target()), backups.targets().writable());
+    try {
+      backups.targets().requireAvailable(target);
+    } catch (RefusedException unavailable) {
+      throw new RefusedException(unavailable.kind(), "backup target '%s' is unavailable", target)
+          .withRemedy("Ask an administrator to check 'ashlar backup target list'.");
+    }
+    return new Backups.Request(
+        wanted.name(), target, volumes, "", BackupRecord.Options.DEFAULT, namespaces.getFirst());
   }
 
   private void get(Context exchange) {
@@ -141,7 +182,11 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
   }
 
   private void delete(Context exchange) {
-    backups.delete(named(exchange));
+    BackupRecord backup = named(exchange);
+    Scope.of(exchange)
+        .requireAdminFor(
+            !Backups.isOfTenant(backup), "deleting a backup of an administrator or a schedule");
+    backups.delete(backup);
     exchange.status(204);
   }
 

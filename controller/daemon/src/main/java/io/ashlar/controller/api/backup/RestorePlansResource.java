@@ -5,13 +5,16 @@ import io.ashlar.controller.api.context.Scope;
 import io.ashlar.controller.api.http.AuditLog;
 import io.ashlar.controller.api.http.Json;
 import io.ashlar.controller.api.http.Resource;
+import io.ashlar.controller.api.http.Resource.Route;
 import io.ashlar.controller.cluster.request.Checks;
+import io.ashlar.controller.cluster.request.Once;
 import io.ashlar.controller.cluster.tenancy.DataRoute;
 import io.ashlar.controller.protection.BackupContext;
 import io.ashlar.controller.protection.NamespaceRestore;
 import io.ashlar.controller.protection.Restores;
 import io.ashlar.controller.protection.restore.NamespacePlan;
 import io.ashlar.controller.protection.restore.NamespacePlan.Step;
+import io.ashlar.controller.protection.restore.NamespacePlanner;
 import io.ashlar.controller.protection.restore.RestoreTime;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.status.operation.Operation;
@@ -69,18 +72,18 @@ public record RestorePlansResource(ApiServices api, BackupContext backups) imple
 
   private void plan(Context exchange) {
     NamespacePlan.Request request = request(Json.read(exchange, Wanted.class));
-    NamespacePlan plan = plan(request, Scope.of(exchange));
+    NamespacePlan plan = planner(request, Scope.of(exchange)).plan(request, backups.deadline());
     AuditLog.noteRoutine(exchange);
     Json.respond(exchange, 200, Json.TYPE, RestorePlanJson.of(plan, request, backups));
   }
 
-  private NamespacePlan plan(NamespacePlan.Request request, Scope scope) {
+  private NamespacePlanner planner(NamespacePlan.Request request, Scope scope) {
     scope.authorize(
         request.isInPlace() ? DataRoute.RESTORE : DataRoute.BRANCH,
         request.namespace(),
         request.destination());
     VolumeLookup lookup = api.lookup();
-    return new Restores(backups).plan(request, it -> lookup.claim(it).isPresent(), scope::visible);
+    return new Restores(backups).planner(it -> lookup.claim(it).isPresent(), scope::visible);
   }
 
   private void run(Context exchange) {
@@ -92,7 +95,7 @@ public record RestorePlansResource(ApiServices api, BackupContext backups) imple
     String keySecret = Objects.toString(wanted.keySecret(), "");
     scope.requireAdminFor(!keySecret.isEmpty(), "a key Secret");
     NamespacePlan.Request request = request(wanted.request());
-    NamespacePlan plan = plan(request, scope);
+    NamespacePlan plan = planner(request, scope).replan(request);
     RestorePlanJson.requireConfirmed(plan, wanted.fingerprint());
     AuditLog.noteName(exchange, "namespace", request.namespace());
     NamespaceRestore restore =
@@ -106,7 +109,7 @@ public record RestorePlansResource(ApiServices api, BackupContext backups) imple
         exchange,
         200,
         Json.TYPE,
-        new RunJson(restore.begin(plan).stream().map(this::json).toList()));
+        new RunJson(restore.begin(plan, Once.UNCONDITIONAL).stream().map(this::json).toList()));
   }
 
   private Map<String, String> secretsOf(VolumeRecord volume) {

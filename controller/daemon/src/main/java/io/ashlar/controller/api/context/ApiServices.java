@@ -1,6 +1,7 @@
 package io.ashlar.controller.api.context;
 
 import io.ashlar.controller.cluster.Cluster;
+import io.ashlar.controller.cluster.tenancy.TenantLimits;
 import io.ashlar.controller.directory.NodeChannels;
 import io.ashlar.controller.directory.telemetry.ControllerReports;
 import io.ashlar.controller.directory.telemetry.NodeStats;
@@ -15,6 +16,7 @@ import io.ashlar.controller.status.StatusService;
 import io.ashlar.controller.status.operation.OperationService;
 import io.ashlar.controller.volume.VolumeLookup;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +27,7 @@ import java.util.function.Supplier;
  * @param backups empty if backups are not served
  * @param keyCopies empty without a cluster key
  * @param clusterIds empty if nodes do not register here
+ * @param tenantLimits by namespace
  */
 public record ApiServices(
     Services services,
@@ -38,7 +41,8 @@ public record ApiServices(
     ClaimUsers pods,
     Optional<BackupContext> backups,
     Optional<KeyCopies> keyCopies,
-    Optional<ClusterIdService> clusterIds) {
+    Optional<ClusterIdService> clusterIds,
+    Function<String, TenantLimits> tenantLimits) {
   public Cluster cluster() {
     return services.cluster();
   }

@@ -66,9 +66,9 @@ public final class Scope {
                   ? ", nor rights on the claims of a namespace that has volumes"
                   : "")
           .withRemedy(
-              route.role() == Role.ADMIN
-                  ? "Use a token with the admin role. On Kubernetes, an administrator can bind the"
-                      + " ClusterRole ashlar-admin to you."
+              route.role() == Role.ADMIN && !route.selfService()
+                  ? "Ask an administrator to do this. It needs the admin role, which on Kubernetes"
+                      + " is the ClusterRole ashlar-admin."
                   : "");
     }
     exchange.attribute(Scope.class.getName(), scope);
@@ -221,9 +221,17 @@ public final class Scope {
 
   /** By id or name. */
   public TakenSnapshot snapshot(String reference) {
-    return isTenant()
-        ? api.services().snapshots().requireByIdOrName(reference, this::sees)
-        : api.services().snapshots().requireByIdOrName(reference);
+    if (!isTenant()) {
+      return api.services().snapshots().requireByIdOrName(reference);
+    }
+    TakenSnapshot snapshot = api.services().snapshots().requireByIdOrName(reference, this::sees);
+    requireRight(namespaceOf(snapshot.volume()).orElseThrow());
+    return snapshot;
+  }
+
+  /** The namespace whose limits bind the caller's request for this volume; empty for an admin. */
+  public Optional<String> tenantOf(VolumeRecord volume) {
+    return isTenant() ? namespaceOf(volume) : Optional.empty();
   }
 
   /** By id or name. */

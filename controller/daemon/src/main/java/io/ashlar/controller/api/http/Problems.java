@@ -44,9 +44,9 @@ public final class Problems {
       case FORBIDDEN ->
           new Meaning(
               403,
-              "Use a token with that role. On Kubernetes, bind the ClusterRole ashlar-viewer or"
-                  + " ashlar-admin to the user. Rights on a namespace's claims suffice to view,"
-                  + " snapshot, rewind and restore its volumes.");
+              "A team needs the role edit in its namespace, or a token with the role"
+                  + " tenant:NAMESPACE. The roles ashlar-viewer and ashlar-admin cover all"
+                  + " namespaces.");
       case NOT_FOUND -> new Meaning(404, "");
       case CONFLICT, WRONG_STATE -> new Meaning(409, "");
       case IN_PROGRESS -> new Meaning(409, "Repeat the request to keep waiting.");

@@ -24,6 +24,7 @@ record SnapshotJson(
     long sizeBytes,
     String created,
     String group,
+    String groupName,
     ClaimName claim,
     Boolean recovered,
     Long reclaimableBytes) {
@@ -38,6 +39,7 @@ record SnapshotJson(
         taken.snapshot().sizeBytes(),
         Instant.ofEpochMilli(taken.snapshot().createdMillis()).toString(),
         taken.snapshot().isOfGroup() ? taken.snapshot().group() : null,
+        taken.groupName().orElse(null),
         volumes.claim(taken.volume()).orElse(null),
         RecoveredSnapshots.isRecovered(taken.snapshot()) ? true : null,
         snapshots.reclaimableBytes(taken).orElse(null));

@@ -9,17 +9,20 @@ import io.ashlar.controller.api.http.Resource;
 import io.ashlar.controller.api.http.Resource.Route;
 import io.ashlar.controller.api.volume.VolumeRequests;
 import io.ashlar.controller.cluster.request.Page;
+import io.ashlar.controller.cluster.tenancy.TenantLimits;
 import io.ashlar.controller.snapshot.GroupSnapshotService;
 import io.ashlar.controller.snapshot.SnapshotService;
 import io.ashlar.controller.snapshot.TakenSnapshot;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.volume.VolumeLookup;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * {@code /snapshots}. In paths a snapshot is named by its id or by its name. They have no revision:
@@ -69,28 +72,41 @@ public final class SnapshotsResource implements Resource {
         new Route(HandlerType.GET, "/snapshots/{snapshot}", "the snapshot was not read", this::get)
             .alsoForTenants(),
         new Route(
-            HandlerType.DELETE,
-            "/snapshots/{snapshot}",
-            "the snapshot was not deleted",
-            this::delete));
+                HandlerType.DELETE,
+                "/snapshots/{snapshot}",
+                "the snapshot was not deleted",
+                this::delete)
+            .alsoForTenants());
   }
 
   private void list(Context exchange) {
-    Requests.requireOnly(exchange, Set.of("limit", "after", "volume"));
+    Requests.requireOnly(exchange, Set.of("limit", "after", "volume", "groupName"));
     Scope scope = Scope.of(exchange);
     Optional<String> volumeId = Requests.query(exchange, "volume").map(it -> volumeId(scope, it));
     int limit = Requests.pageSize(exchange);
     String after = Requests.query(exchange, "after").orElse("");
+    Optional<String> group = Requests.query(exchange, "groupName");
+    Predicate<TakenSnapshot> named = it -> group.isEmpty() || group.equals(it.groupName());
     Page<TakenSnapshot> page =
         volumeId
-            .map(id -> snapshots.listOf(id, limit, after, _ -> true))
-            .orElseGet(() -> snapshots.list(limit, after, it -> scope.sees(it.volume())));
+            .map(id -> snapshots.listOf(id, limit, after, named))
+            .orElseGet(
+                () -> snapshots.list(limit, after, named.and(it -> scope.sees(it.volume()))));
     List<SnapshotJson> items = json(page.entries());
     Json.respond(exchange, 200, Json.TYPE, new Listing(items, page.nextToken()));
   }
 
   private static String volumeId(Scope scope, String reference) {
     return scope.volume(reference).value().id().value();
+  }
+
+  /** The id of a volume that may get a snapshot of this name. */
+  private String admitted(Scope scope, String reference, String name) {
+    VolumeRecord volume = scope.volume(reference).value();
+    scope
+        .tenantOf(volume)
+        .ifPresent(it -> context.tenantLimits().apply(it).admitSnapshot(volume, name));
+    return volume.id().value();
   }
 
   private List<SnapshotJson> json(List<TakenSnapshot> taken) {
@@ -107,7 +123,7 @@ public final class SnapshotsResource implements Resource {
     Scope scope = Scope.of(exchange);
     TakenSnapshot taken =
         snapshots.create(
-            volumeId(scope, wanted.volume),
+            admitted(scope, wanted.volume, wanted.name),
             wanted.name,
             scope::sees,
             context.services().deadline());
@@ -135,7 +151,7 @@ public final class SnapshotsResource implements Resource {
     List<TakenSnapshot> members =
         groups.create(
             wanted.name,
-            wanted.volumes.stream().map(it -> volumeId(scope, it)).toList(),
+            wanted.volumes.stream().map(it -> admitted(scope, it, wanted.name)).toList(),
             scope::sees,
             context.services().deadline());
     members.forEach(it -> noteIfRepeated(exchange, it));
@@ -147,7 +163,11 @@ public final class SnapshotsResource implements Resource {
   }
 
   private void delete(Context exchange) {
-    TakenSnapshot taken = snapshots.requireByIdOrName(exchange.pathParam(SNAPSHOT));
+    Scope scope = Scope.of(exchange);
+    TakenSnapshot taken = scope.snapshot(exchange.pathParam(SNAPSHOT));
+    scope.requireAdminFor(
+        !TenantLimits.isManual(taken.snapshot().name()),
+        "deleting a snapshot of a schedule, a backup or a VolumeSnapshot");
     AuditLog.noteName(exchange, SNAPSHOT, taken.snapshot().name());
     snapshots.delete(taken.id());
     exchange.status(204);

@@ -12,12 +12,14 @@ import io.ashlar.controller.directory.telemetry.NodeStats;
 import io.ashlar.controller.metadata.Records.Versioned;
 import io.ashlar.controller.placement.space.Ledger;
 import io.ashlar.controller.placement.space.ReplicaSizes;
+import io.ashlar.controller.protection.LastBackups;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.volume.ClaimName;
 import io.ashlar.controller.volume.VolumeLookup;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,5 +117,13 @@ final class VolumeDetails {
                     at.getSecondsLeft()))
         .stream()
         .toList();
+  }
+
+  Optional<Instant> lastBackup(VolumeRecord volume) {
+    return context
+        .backups()
+        .flatMap(it -> new LastBackups(it).of(volume))
+        .filter(scope::sees)
+        .map(it -> Instant.ofEpochSecond(it.createdMillis() / 1000));
   }
 }

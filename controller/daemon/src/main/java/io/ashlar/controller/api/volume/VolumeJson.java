@@ -22,6 +22,7 @@ import io.ashlar.controller.volume.ClaimName;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,7 +70,8 @@ public record VolumeJson(
     LinkJson link,
     FileSystemUse fileSystemUse,
     ComparisonJson comparison,
-    Boolean inTrash) {
+    Boolean inTrash,
+    String lastBackupAt) {
 
   /** Of a volume that is a device and nothing else. */
   public static final String RAW = "none";
@@ -187,7 +189,8 @@ public record VolumeJson(
         SourceLink.isLinked(record) ? LinkJson.of(record, details) : null,
         use.orElse(null),
         ComparisonJson.of(record),
-        record.deleted() ? record.trashed() : null);
+        record.deleted() ? record.trashed() : null,
+        details.lastBackup(record).map(Instant::toString).orElse(null));
   }
 
   private static String message(VolumeRecord record, HealthReport health) {

@@ -11,7 +11,6 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The service completes an interrupted request when it is repeated, and overwrites no claim. */
@@ -41,7 +40,7 @@ record BranchAction(NamespaceData data, OperationSpec.Branch spec) implements Ac
             .filter(it -> !it.equalsIgnoreCase("now"))
             .map(NamespaceData::absolute),
         Optional.ofNullable(spec.expiresIn()).map(BranchService::lifetime),
-        it -> it.key().isPresent() ? data.bindings().stageSecrets(it.id()) : Map.of());
+        data::stageSecrets);
   }
 
   /** The volume of the claim with the same name in the other namespace. */

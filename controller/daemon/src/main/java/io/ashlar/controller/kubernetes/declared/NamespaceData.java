@@ -22,6 +22,7 @@ import io.ashlar.controller.volume.VolumeLookup;
 import io.ashlar.model.LabelSelector;
 import io.ashlar.model.VolumeId;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -52,10 +53,25 @@ record NamespaceData(String namespace, BackupContext backups, Claims bindings) {
     return volumes.map(VolumeId::value).distinct().sorted().toList();
   }
 
+  static LabelSelector selectorOf(String text) {
+    return LabelSelector.parse(text)
+        .orElseThrow(
+            () -> Checks.invalid("invalid selector '%s': use the syntax of kubectl -l", text));
+  }
+
+  VolumeLookup lookup() {
+    return new VolumeLookup(services().cluster(), services().records(), Optional.of(bindings));
+  }
+
+  /** Those that have the volume's key. */
+  Map<String, String> stageSecrets(VolumeRecord volume) {
+    return volume.key().isPresent() && volume.visible()
+        ? bindings.stageSecrets(volume.id())
+        : Map.of();
+  }
+
   private Stream<VolumeId> selected(String selector) {
-    if (LabelSelector.parse(selector).isEmpty()) {
-      throw Checks.invalid("invalid selector '%s': use the syntax of kubectl -l", selector);
-    }
+    var _ = selectorOf(selector);
     List<VolumeId> volumes = backups.environment().claimedVolumes(namespace, selector);
     if (volumes.isEmpty()) {
       throw new RefusedException(
@@ -132,9 +148,7 @@ record NamespaceData(String namespace, BackupContext backups, Claims bindings) {
 
   /** Empty if the record has no such operation. */
   Optional<Progress> progressOf(VolumeRecord volume, Operation.Kind kind) {
-    VolumeLookup lookup =
-        new VolumeLookup(services().cluster(), services().records(), Optional.of(bindings));
-    OperationService operations = OperationService.of(services(), lookup, Optional.of(backups));
+    OperationService operations = OperationService.of(services(), lookup(), Optional.of(backups));
     return operations
         .recordedIn(volume, kind)
         .map(it -> it.status().phase().equals("stopping") ? operations.observed(it) : it)

@@ -121,6 +121,7 @@ public final class OperationReconciler {
     return switch (verbOf(spec)) {
       case "rewind" -> new RewindAction(data, spec.rewind());
       case "replace" -> new ReplaceAction(data, spec.replace());
+      case "restoreClaims" -> new RestoreClaimsAction(data, spec.restoreClaims());
       case "restore" -> new RestoreAction(data, spec.restore());
       default -> new BranchAction(data, Objects.requireNonNull(spec.branch(), "an unknown verb"));
     };
@@ -132,6 +133,9 @@ public final class OperationReconciler {
     }
     if (spec.replace() != null) {
       return "replace";
+    }
+    if (spec.restoreClaims() != null) {
+      return "restoreClaims";
     }
     return spec.restore() != null ? "restore" : "branch";
   }

@@ -177,6 +177,7 @@ final class OperationRunner {
       long now = Once.conditionalMillis(now());
       // The time identifies the operation among those of its volume.
       if (now == plan.lastMillis()
+          || plan.parts().stream().anyMatch(it -> now == it.lastMillis())
           || others.stream()
               .anyMatch(
                   it ->
@@ -245,9 +246,7 @@ final class OperationRunner {
   /** Also stops a former leader that resumes in the middle of an attempt. */
   private static Once once(Receipt receipt, long endMillis) {
     return (volume, lastMillis, nowMillis) -> {
-      Plan plan = receipt.plan();
-      if (!volume.value().equals(plan.volumes().getFirst())
-          || lastMillis.orElse(0L) != plan.lastMillis()) {
+      if (!receipt.plan().beginsAt(volume.value(), lastMillis.orElse(0L))) {
         throw new RefusedException(
             Kind.STALE, "another operation has changed the claim meanwhile. %s", AGAIN);
       }

@@ -18,9 +18,9 @@ import java.util.List;
     message = "an operation cannot be changed: create another one")
 @ValidationRule(
     value =
-        "[has(self.rewind), has(self.replace), has(self.restore), has(self.branch)]"
-            + ".exists_one(it, it)",
-    message = "give exactly one of rewind, replace, restore and branch")
+        "[has(self.rewind), has(self.replace), has(self.restore), has(self.restoreClaims),"
+            + " has(self.branch)].exists_one(it, it)",
+    message = "give exactly one of rewind, replace, restore, restoreClaims and branch")
 @ValidationRule(
     value =
         "has(self.requestedAt) && self.requestedAt.matches("
@@ -41,13 +41,16 @@ public record OperationSpec(
         Replace replace,
     @JsonPropertyDescription("Creates a claim from a backup or from the trash.") Restore restore,
     @JsonPropertyDescription("Clones claims from one instant into another namespace.")
-        Branch branch) {
+        Branch branch,
+    @JsonPropertyDescription(
+            "Restores claims from the best of their snapshots, the trash and their backups.")
+        RestoreClaims restoreClaims) {
 
   public static final ResourceKind<OperationSpec, OperationStatus> KIND =
       new ResourceKind<>(
           "AshlarOperation",
           true,
-          1,
+          2,
           "A rewind, replacement, restore or branch of claims in its namespace. It runs at most"
               + " once, however often it is applied.",
           OperationSpec.class,
@@ -112,6 +115,23 @@ public record OperationSpec(
           @Size(max = 253)
           @Pattern(CLAIM)
           String storageClass) {}
+
+  /** As {@code ashlar restore}. */
+  public record RestoreClaims(
+      @JsonPropertyDescription("Claims of this namespace. Default: all.") @Size(min = 1, max = 64)
+          List<String> claims,
+      @JsonPropertyDescription("Only the claims that had these labels.") @Size(min = 1, max = 1024)
+          String selector,
+      @JsonPropertyDescription(
+              "A snapshot, a backup, or a time with its zone. Without it, only the claims that are"
+                  + " missing or came back empty get their newest data.")
+          @Size(min = 1, max = 256)
+          String at,
+      @JsonPropertyDescription(
+              "Another namespace that gets the claims. It must exist. Default: in place.")
+          @Size(max = 63)
+          @Pattern(NAMESPACE)
+          String into) {}
 
   /** As {@code ashlar branch}. */
   @ValidationRule(

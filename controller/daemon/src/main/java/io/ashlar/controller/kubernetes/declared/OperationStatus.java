@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The status of an {@code AshlarOperation}. */
 public record OperationStatus(
-    @JsonPropertyDescription("rewind, replace, restore or branch.") String action,
+    @JsonPropertyDescription("rewind, replace, restore, restoreClaims or branch.") String action,
     @JsonPropertyDescription(
             "Pending, Running, Succeeded, Failed, Cancelled, Skipped or OutcomeUnknown.")
         String phase,

@@ -1,8 +1,10 @@
 package io.ashlar.controller.kubernetes.declared;
 
 import com.google.common.base.Ascii;
+import io.ashlar.controller.protection.restore.NamespacePlan;
 import io.ashlar.model.StoredAs;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The cluster's memory of one request, which outlives its resource. It is written before anything
@@ -25,13 +27,48 @@ record Receipt(
    * @param source the id of the snapshot, the backup or the volume in the trash; may be empty
    * @param newVolume the name of the volume that a restore creates, or empty
    * @param lastMillis identifies the first volume's previous rewind or replacement; 0 for none
+   * @param parts empty for a single operation
    */
   record Plan(
       @StoredAs("volumes") List<String> volumes,
       @StoredAs("source") String source,
       @StoredAs("newVolume") String newVolume,
-      @StoredAs("lastMillis") long lastMillis) {
+      @StoredAs("lastMillis") long lastMillis,
+      @StoredAs(value = "parts", since = 9) List<Part> parts) {
     static final Plan NONE = new Plan(List.of(), "", "", 0);
+
+    Plan {
+      parts = Objects.requireNonNullElse(parts, List.of());
+    }
+
+    Plan(List<String> volumes, String source, String newVolume, long lastMillis) {
+      this(volumes, source, newVolume, lastMillis, List.of());
+    }
+
+    /** Whether the operation or a part begins at this volume, which has had none since. */
+    boolean beginsAt(String volume, long millis) {
+      if (!parts.isEmpty()) {
+        return parts.stream().anyMatch(it -> it.plan().beginsAt(volume, millis));
+      }
+      return volumes.indexOf(volume) == 0 && millis == lastMillis;
+    }
+  }
+
+  /**
+   * One of the operations of a restore of several claims. The other fields are as in {@link Plan}.
+   *
+   * @param claims several for the rewind of a group
+   */
+  record Part(
+      @StoredAs("action") NamespacePlan.Action action,
+      @StoredAs("claims") List<String> claims,
+      @StoredAs("volumes") List<String> volumes,
+      @StoredAs(value = "source", identity = true) String source,
+      @StoredAs("newVolume") String newVolume,
+      @StoredAs("lastMillis") long lastMillis) {
+    Plan plan() {
+      return new Plan(volumes, source, newVolume, lastMillis);
+    }
   }
 
   /** Also the resource's phase. */
@@ -72,6 +109,10 @@ record Receipt(
 
   State state() {
     return progress.state;
+  }
+
+  Receipt of(Part part) {
+    return new Receipt(requestedMillis, acceptedMillis, part.plan(), progress);
   }
 
   Receipt with(Progress next) {

@@ -20,16 +20,21 @@ record ReplaceAction(NamespaceData data, OperationSpec.Replace spec) implements 
   @Override
   public Plan plan() {
     VolumeRecord displaced = data.services().replacements().volumeOf(claim());
+    return new Plan(
+        List.of(displaced.id().value()),
+        spec.backup() == null ? data.trashed(spec.trashed()) : data.backup(spec.backup()).id(),
+        "",
+        lastEnded(displaced));
+  }
+
+  /** Identifies the volume's last replacement, and refuses while that is unfinished. */
+  static long lastEnded(VolumeRecord displaced) {
     if (Replacement.unfinished(displaced).isPresent()) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "another replacement of the claim is in progress: wait for it, or cancel it");
     }
-    return new Plan(
-        List.of(displaced.id().value()),
-        spec.backup() == null ? data.trashed(spec.trashed()) : data.backup(spec.backup()).id(),
-        "",
-        lastMillis(displaced));
+    return lastMillis(displaced);
   }
 
   private ClaimName claim() {
@@ -45,6 +50,7 @@ record ReplaceAction(NamespaceData data, OperationSpec.Replace spec) implements 
     Services services = data.services();
     String source = receipt.plan().source();
     return progressOf(
+        data,
         spec.backup() == null
             ? services.trash().replace(source, Optional.of(claim().toString()), once)
             : new RestoreOverClaim(
@@ -58,16 +64,20 @@ record ReplaceAction(NamespaceData data, OperationSpec.Replace spec) implements 
 
   @Override
   public Optional<Progress> observe(Receipt receipt) {
+    return observe(data, receipt);
+  }
+
+  static Optional<Progress> observe(NamespaceData data, Receipt receipt) {
     Optional<VolumeRecord> displaced = data.find(receipt.plan().volumes().getFirst());
     if (displaced.isEmpty()) {
       return Optional.of(Action.untraceable("replacement"));
     }
     return displaced
         .filter(it -> lastMillis(it) != receipt.plan().lastMillis())
-        .map(it -> progressOf(it, receipt));
+        .map(it -> progressOf(data, it, receipt));
   }
 
-  private Progress progressOf(VolumeRecord displaced, Receipt receipt) {
+  private static Progress progressOf(NamespaceData data, VolumeRecord displaced, Receipt receipt) {
     return Optional.of(displaced)
         .filter(it -> lastMillis(it) == receipt.acceptedMillis())
         .flatMap(it -> data.progressOf(it, Operation.Kind.REPLACE))

@@ -23,13 +23,21 @@ record RewindAction(NamespaceData data, OperationSpec.Rewind spec) implements Ac
             .plan(volumes, NamespaceData.absolute(spec.to()))
             .getFirst()
             .target();
-    VolumeRecord first = data.services().records().require(volumes.getFirst()).value();
+    return new Plan(
+        volumes,
+        target.id(),
+        "",
+        lastEnded(data.services().records().require(volumes.getFirst()).value()));
+  }
+
+  /** Identifies the volume's last rewind, and refuses while that is unfinished. */
+  static long lastEnded(VolumeRecord first) {
     if (Rewind.unfinished(first).isPresent()) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "another rewind of the claim is in progress: wait for it, or cancel it");
     }
-    return new Plan(volumes, target.id(), "", lastMillis(first));
+    return lastMillis(first);
   }
 
   private static long lastMillis(VolumeRecord volume) {
@@ -44,22 +52,27 @@ record RewindAction(NamespaceData data, OperationSpec.Rewind spec) implements Ac
             .rewinds()
             .begin(
                 plan.volumes(), plan.source(), !Boolean.FALSE.equals(spec.safetySnapshot()), once);
-    return progressOf(first, receipt);
+    return progressOf(data, first, receipt);
   }
 
   @Override
   public Optional<Progress> observe(Receipt receipt) {
+    return observe(data, receipt);
+  }
+
+  static Optional<Progress> observe(NamespaceData data, Receipt receipt) {
     Optional<VolumeRecord> first = data.find(receipt.plan().volumes().getFirst());
     if (first.isEmpty()) {
       return Optional.of(Action.untraceable("rewind"));
     }
     return first
-        .filter(it -> lastMillis(it) != receipt.plan().lastMillis() && !lacksMembers(it, receipt))
-        .map(it -> progressOf(it, receipt));
+        .filter(
+            it -> lastMillis(it) != receipt.plan().lastMillis() && !lacksMembers(data, it, receipt))
+        .map(it -> progressOf(data, it, receipt));
   }
 
   /** Its request was interrupted; the next attempt joins it, and records the other volumes. */
-  private boolean lacksMembers(VolumeRecord first, Receipt receipt) {
+  private static boolean lacksMembers(NamespaceData data, VolumeRecord first, Receipt receipt) {
     return receipt.state() == Receipt.State.PENDING
         && lastMillis(first) == receipt.acceptedMillis()
         && first.rewind().orElseThrow().precedesRollback()
@@ -67,7 +80,7 @@ record RewindAction(NamespaceData data, OperationSpec.Rewind spec) implements Ac
             < receipt.plan().volumes().size();
   }
 
-  private Progress progressOf(VolumeRecord first, Receipt receipt) {
+  private static Progress progressOf(NamespaceData data, VolumeRecord first, Receipt receipt) {
     return Optional.of(first)
         .filter(it -> lastMillis(it) == receipt.acceptedMillis())
         .flatMap(it -> data.progressOf(it, Operation.Kind.REWIND))

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** What one schedule policy allows. Pure. */
 record ScheduleLimits(List<String> targets, String minInterval, int maxKeep, int maxSchedules) {
   private static final SchedulePolicySpec DEFAULTS =
-      new SchedulePolicySpec(List.of("*"), List.of(), "15m", 100, 5);
+      new SchedulePolicySpec(List.of("*"), List.of(), "15m", 100, 5, null, null);
 
   /** Fixed, so that a verdict does not change with the date. */
   private static final Instant SAMPLE_START = Instant.parse("2024-01-01T00:00:00Z");
@@ -35,7 +35,7 @@ record ScheduleLimits(List<String> targets, String minInterval, int maxKeep, int
   static Optional<String> refusal(
       List<SchedulePolicySpec> policies, ScheduleSpec spec, Duration interval, int older) {
     List<SchedulePolicySpec> own =
-        policies.stream().filter(it -> covers(it, spec.namespace())).toList();
+        policies.stream().filter(it -> it.covers(spec.namespace())).toList();
     List<Optional<String>> verdicts =
         (own.isEmpty() ? List.of(DEFAULTS) : own)
             .stream()
@@ -44,15 +44,6 @@ record ScheduleLimits(List<String> targets, String minInterval, int maxKeep, int
                 .map(it -> it.refusal(spec, interval, older))
                 .toList();
     return verdicts.contains(Optional.<String>empty()) ? Optional.empty() : verdicts.getFirst();
-  }
-
-  private static boolean covers(SchedulePolicySpec policy, String namespace) {
-    return policy.namespaces().stream()
-        .anyMatch(
-            it ->
-                it.endsWith("*")
-                    ? namespace.startsWith(it.substring(0, it.length() - 1))
-                    : namespace.equals(it));
   }
 
   private static ScheduleLimits of(SchedulePolicySpec policy) {

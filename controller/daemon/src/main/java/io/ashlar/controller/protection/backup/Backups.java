@@ -42,6 +42,8 @@ import java.util.function.Predicate;
 
 /** Requests about backups. They return once recorded; {@link BackupReconciler} does the work. */
 public final class Backups {
+  private static final int MEMBERS_SHOWN = 8;
+
   private final Cluster cluster;
   private final BackupRecords catalog;
   private final Histories histories;
@@ -73,13 +75,36 @@ public final class Backups {
   /**
    * @param volumes taken at one instant
    * @param schedule empty for a manual backup
+   * @param tenant the namespace of a tenant who requests it, or empty
    */
   public record Request(
       String name,
       String target,
       List<VolumeRecord> volumes,
       String schedule,
-      BackupRecord.Options options) {}
+      BackupRecord.Options options,
+      String tenant) {
+    public Request(
+        String name,
+        String target,
+        List<VolumeRecord> volumes,
+        String schedule,
+        BackupRecord.Options options) {
+      this(name, target, volumes, schedule, options, "");
+    }
+  }
+
+  /** The names of a tenant's backups are its own, and conflict with no other namespace's. */
+  private static String keyOf(String tenant, String name) {
+    return VolumeKeys.ofName(tenant.isEmpty() ? name : tenant + "\0" + name);
+  }
+
+  /** Whether a tenant has requested it. Its id tells, also in another cluster. */
+  public static boolean isOfTenant(BackupRecord backup) {
+    Manifest manifest = backup.manifest();
+    String namespace = manifest.volume().namespace();
+    return !namespace.isEmpty() && backup.id().contains(keyOf(namespace, manifest.name()));
+  }
 
   /** Idempotent by name. In a group, each backup's name ends with part of its volume's id. */
   public List<BackupRecord> create(Request request) {
@@ -162,7 +187,7 @@ public final class Backups {
     }
     List<BackupRecord> existing =
         volumes.stream()
-            .map(it -> VolumeKeys.ofName(nameFor(request.name(), it)))
+            .map(it -> keyOf(request.tenant(), nameFor(request.name(), it)))
             .flatMap(key -> catalog.backups.get(key).stream())
             .map(Versioned::value)
             .toList();
@@ -186,7 +211,7 @@ public final class Backups {
   private Manifest draft(Request request, VolumeRecord volume, String group, String role) {
     String name = request.volumes().size() == 1 ? request.name() : nameFor(request.name(), volume);
     return new Manifest(
-        newId(VolumeKeys.ofName(name)),
+        newId(keyOf(request.tenant(), name)),
         name,
         request.schedule(),
         group,
@@ -202,7 +227,7 @@ public final class Backups {
 
   private BackupRecord create(Request request, VolumeRecord volume, Manifest draft) {
     String name = draft.name();
-    String key = VolumeKeys.ofName(name);
+    String key = keyOf(request.tenant(), name);
     Records<BackupRecord> records = catalog.backups;
     BackupRecord backup =
         records
@@ -326,7 +351,29 @@ public final class Backups {
       throw RefusedException.ambiguous(
           "backup name '%s' is ambiguous; use one of the ids %s", name, ids);
     }
-    return ids.stream().findFirst().orElseThrow(() -> gone(name));
+    if (!ids.isEmpty()) {
+      return ids.getFirst();
+    }
+    List<String> members =
+        list().stream()
+            .filter(it -> among.test(it) && it.groupName().equals(name))
+            .limit(MEMBERS_SHOWN)
+            .map(
+                it ->
+                    "%s of %s"
+                        .formatted(
+                            it.manifest().name(),
+                            Histories.claimOf(it).isEmpty()
+                                ? it.manifest().volume().name()
+                                : Histories.claimOf(it)))
+            .toList();
+    if (members.isEmpty()) {
+      throw gone(name);
+    }
+    throw new RefusedException(Kind.NOT_FOUND, "backup '%s' is a group", name)
+        .withRemedy(
+            "Restore all of it with 'ashlar restore NAMESPACE --at %s', or name one member: %s."
+                .formatted(name, String.join(", ", members)));
   }
 
   static RefusedException gone(String backup) {

@@ -1,17 +1,22 @@
 package io.ashlar.controller.protection.replace;
 
 import io.ashlar.controller.cluster.Cluster;
+import io.ashlar.controller.platform.Step;
+import io.ashlar.controller.protection.rewind.VolumeHolds;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Replacement;
 import io.ashlar.controller.state.RestoreChanges;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Keeps the replacements of one restore in step, so that no pod runs with only some of its restored
  * volumes. None stops its pods before all data is there, and none switches before all volumes are
- * held.
+ * vacated. From then on none gives up by itself.
  */
 record JointReplacement(Cluster cluster, Replacement own) {
   /** How long the request, or its repetition, may take to record all members. */
@@ -34,6 +39,45 @@ record JointReplacement(Cluster cluster, Replacement own) {
     return Optional.empty();
   }
 
+  /** The other members that a record still shows. */
+  private List<Replacement> others() {
+    return own.together().stream()
+        .filter(it -> !it.equals(own.displaced()))
+        .flatMap(it -> cluster.volume(it).flatMap(volume -> volume.value().replacement()).stream())
+        .filter(it -> it.together().equals(own.together()))
+        .toList();
+  }
+
+  /**
+   * Switches once all members are about to.
+   *
+   * @param fail takes the reason, if another member has failed first
+   */
+  Step commit(Supplier<Step> switchOver, Function<String, Step> fail) {
+    List<Replacement> others = others();
+    for (Replacement other : others) {
+      if (!other.failure().isEmpty()) {
+        return fail.apply(failureOf(other).getMessage());
+      }
+    }
+    for (Replacement other : others) {
+      if (other.precedesSwitch()) {
+        return VolumeHolds.waitFor(notReady(other));
+      }
+    }
+    return switchOver.get();
+  }
+
+  private static RefusedException failureOf(Replacement other) {
+    return refusal(
+        "claim %s of the same restore was not replaced: %s",
+        other.before().claim().name(), other.failure());
+  }
+
+  private static String notReady(Replacement other) {
+    return "claim %s of the same restore is not ready".formatted(other.before().claim().name());
+  }
+
   private Optional<String> waitingFor(VolumeId id) {
     Optional<Replacement> found =
         cluster
@@ -48,16 +92,14 @@ record JointReplacement(Cluster cluster, Replacement own) {
       return Optional.of("the replacement of volume %s has not begun".formatted(id));
     }
     Replacement other = found.get();
-    String claim = other.before().claim().name();
+
     if (!other.failure().isEmpty()) {
-      throw refusal("claim %s of the same restore was not replaced: %s", claim, other.failure());
+      throw failureOf(other);
     }
     boolean ready =
         other.phase() != Replacement.Phase.WAITING
             || (own.phase() == Replacement.Phase.WAITING && hasItsData(other));
-    return ready
-        ? Optional.empty()
-        : Optional.of("claim %s of the same restore is not ready".formatted(claim));
+    return ready ? Optional.empty() : Optional.of(notReady(other));
   }
 
   private boolean isEarlierAttempt(Replacement other) {

@@ -113,6 +113,11 @@ public final class ReplaceReconciler {
   /** Gives up until the claim names the incoming volume. */
   private Step attemptSwitch(
       Versioned<VolumeRecord> volume, Replacement state, Versioned<VolumeRecord> incoming) {
+    if (!state.together().isEmpty() && !RollbackTransitions.isAttached(incoming.value())) {
+      return new JointReplacement(cluster, state)
+          .commit(
+              () -> switchOver(volume, state, incoming), it -> advance(volume, state.failed(it)));
+    }
     if (RollbackTransitions.isAttached(incoming.value())
         || claims.templateOf(incoming.value()).isPresent()) {
       return switchOver(volume, state, incoming);

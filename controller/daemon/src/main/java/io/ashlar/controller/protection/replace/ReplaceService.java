@@ -199,7 +199,9 @@ public record ReplaceService(
     if (!replacement.failure().isEmpty()) {
       return replacement;
     }
-    boolean reversible = replacement.phase() == Replacement.Phase.SWITCHING;
+    // The other claims of a restore may have switched already.
+    boolean reversible =
+        replacement.phase() == Replacement.Phase.SWITCHING && replacement.together().isEmpty();
     if (!replacement.precedesSwitch() && !reversible) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,

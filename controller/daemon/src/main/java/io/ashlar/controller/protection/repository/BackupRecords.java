@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -118,13 +119,22 @@ public final class BackupRecords implements AutoCloseable {
     return List.of(backups.cached(), targets.cached(), schedules.cached(), mirrors.cached());
   }
 
+  public Optional<Versioned<BackupRecord>> cachedById(String id) {
+    return byId(id, backups.cached()::get);
+  }
+
   /** A consistent read. */
   public Optional<Versioned<BackupRecord>> byId(String id) {
+    return byId(id, backups::get);
+  }
+
+  private static Optional<Versioned<BackupRecord>> byId(
+      String id, Function<String, Optional<Versioned<BackupRecord>>> byKey) {
     return Manifest.isId(id)
-        ? backups
-            .get(id.split("-")[1])
+        ? byKey
+            .apply(id.split("-")[1])
             .filter(it -> it.value().id().equals(id))
-            .or(() -> backups.get(id))
+            .or(() -> byKey.apply(id))
         : Optional.empty();
   }
 

@@ -188,10 +188,14 @@ public final class Targets {
     }
   }
 
+  /** The names of the targets that take backups. */
+  public List<String> writable() {
+    return list().stream().filter(it -> !it.value().spec().readOnly()).map(Versioned::key).toList();
+  }
+
   /** The name of the only target that takes backups. */
   public String onlyWritable() {
-    List<String> names =
-        list().stream().filter(it -> !it.value().spec().readOnly()).map(Versioned::key).toList();
+    List<String> names = writable();
     if (names.size() != 1) {
       throw new RefusedException(
           Kind.WRONG_STATE,

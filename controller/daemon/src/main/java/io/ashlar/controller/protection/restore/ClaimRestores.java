@@ -208,7 +208,7 @@ public record ClaimRestores(
       throw new RefusedException(
           Kind.WRONG_STATE,
           "claim %1$s/%2$s has data to restore, which %3$s would discard. Delete %4$s, run 'ashlar"
-              + " backup restore-namespace %1$s', and apply the manifests again. To start empty,"
+              + " restore %1$s', and apply the manifests again. To start empty,"
               + " label this claim %5$s=none",
           namespace,
           former.get(),
@@ -383,7 +383,7 @@ public record ClaimRestores(
       claim
           .flatMap(_ -> volume.spec().restore())
           .map(it -> it.source().id())
-          .flatMap(catalog::byId)
+          .flatMap(catalog::cachedById)
           .map(Versioned::value)
           .filter(it -> Histories.claimOf(it).equals(claim.get().qualifiedName()))
           .ifPresent(it -> ids.add(it.id()));

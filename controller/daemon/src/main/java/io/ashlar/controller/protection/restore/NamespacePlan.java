@@ -1,6 +1,7 @@
 package io.ashlar.controller.protection.restore;
 
 import io.ashlar.controller.cluster.history.RestorePoint;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.labels.ClaimMetadata;
 import io.ashlar.model.LabelSelector;
 import java.time.Instant;
@@ -89,5 +90,25 @@ public record NamespacePlan(List<Step> steps, List<String> warnings, List<List<S
     public boolean displacesData() {
       return action == Action.REPLACE || action == Action.REWIND;
     }
+  }
+
+  public void requireDecided() {
+    for (Step step : steps) {
+      if (step.action() == Action.BLOCKED) {
+        throw new RefusedException(
+            RefusedException.Kind.WRONG_STATE,
+            "claim %s needs a decision: %s",
+            step.claim(),
+            step.message());
+      }
+    }
+  }
+
+  /** Only the steps of these claims. */
+  public NamespacePlan of(Set<String> claims) {
+    return new NamespacePlan(
+        steps.stream().filter(it -> claims.contains(it.claim())).toList(),
+        warnings,
+        rewinds.stream().filter(it -> claims.contains(it.getFirst().claim())).toList());
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.controller.protection.restore;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.ashlar.controller.cluster.Cluster;
 import io.ashlar.controller.cluster.history.Branch;
@@ -22,14 +23,15 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Restore;
 import io.ashlar.controller.state.RestoreChanges;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.volume.ClaimName;
 import io.ashlar.labels.ClaimMetadata;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -48,16 +50,47 @@ public record NamespacePlanner(
     BiFunction<ClaimHistory, Optional<String>, ClaimHistory> visible,
     Optional<PointPlanner> points) {
 
+  /** Lists the targets first, which may have another cluster's newer backups. */
   public NamespacePlan plan(Request request, Deadline deadline) {
-    Set<String> unavailable = new HashSet<>();
-    List<String> warnings = awaitListings(request, unavailable, deadline);
+    return plan(
+        request,
+        targets.awaitListings(targetNames(request), "namespace/" + request.namespace(), deadline));
+  }
+
+  /** The same from the last listings, to begin a plan that has been accepted. */
+  public NamespacePlan replan(Request request) {
+    return plan(request, Maps.toMap(targetNames(request), it -> catalog.target(it).value()));
+  }
+
+  private List<String> targetNames(Request request) {
+    return request.target().isEmpty()
+        ? catalog.targets.list().stream().map(Versioned::key).toList()
+        : List.of(request.target());
+  }
+
+  private NamespacePlan plan(Request request, Map<String, TargetRecord> listed) {
+    Map<String, String> unavailable = new TreeMap<>();
+    List<String> warnings = new ArrayList<>();
+    listed.forEach(
+        (name, target) -> {
+          if (!target.available()) {
+            unavailable.put(name, target.message());
+            warnings.add(
+                "Backup target '%s' is unavailable, and may have other data: %s"
+                    .formatted(name, target.message()));
+          } else if (!target.message().isEmpty()) {
+            warnings.add(
+                "Backup target '%s' has an unreadable backup, which may be of this namespace: %s"
+                    .formatted(name, target.message()));
+          }
+        });
     String namespace = request.namespace();
     // Of all namespaces, because a group is usable only if it is complete.
     List<Versioned<BackupRecord>> stored =
         catalog.backups.listFor("manifest", namespace).stream()
             .filter(it -> request.target().isEmpty() || it.value().isIn(request.target()))
             .map(it -> Locations.seenFrom(it, request.target()))
-            .filter(it -> !unavailable.contains(it.value().target()))
+            .filter(it -> !request.choosesPoints() || !unavailable.containsKey(it.value().target()))
             .toList();
     List<BackupRecord> all = stored.stream().map(Versioned::value).toList();
     Map<String, List<Versioned<BackupRecord>>> backups =
@@ -91,6 +124,14 @@ public record NamespacePlanner(
         }
       }
     }
+    NamespacePlan plan =
+        request.choosesPoints() && !choices.isEmpty()
+            ? atPoints(request, choices)
+            : new NamespacePlan(
+                choices.stream().map(it -> step(it, request)).toList(), List.of(), List.of());
+    if (!request.choosesPoints() && !takesOnlyTheTrash(plan)) {
+      requireNone(unavailable);
+    }
     for (String wanted : new TreeSet<>(request.only())) {
       if (choices.stream().noneMatch(it -> it.claim().name().equals(wanted))) {
         throw new RefusedException(
@@ -107,16 +148,30 @@ public record NamespacePlanner(
               + " list' and 'ashlar backup target list'",
           namespace);
     }
-    NamespacePlan plan =
-        request.choosesPoints()
-            ? atPoints(request, choices)
-            : new NamespacePlan(
-                choices.stream().map(it -> step(it, request)).toList(), List.of(), List.of());
     warnings.addAll(plan.warnings());
     return new NamespacePlan(
         plan.steps().stream().map(it -> unlessRivalled(it, plan.steps())).toList(),
         warnings,
         plan.rewinds());
+  }
+
+  /** The trash has a claim's last data, so no backup of this cluster can be newer. */
+  private static boolean takesOnlyTheTrash(NamespacePlan plan) {
+    List<RestorePoint> points = plan.steps().stream().flatMap(it -> it.point().stream()).toList();
+    return !points.isEmpty()
+        && points.stream().allMatch(it -> it.kind() == RestorePoint.Kind.TRASH);
+  }
+
+  private static void requireNone(Map<String, String> unavailable) {
+    if (!unavailable.isEmpty()) {
+      String name = unavailable.keySet().iterator().next();
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "backup target '%s' may hold the newest data, and is unavailable: %s. Repair it, or name"
+              + " another target",
+          name,
+          unavailable.get(name));
+    }
   }
 
   private NamespacePlan atPoints(Request request, List<ClaimChoice> choices) {
@@ -139,46 +194,6 @@ public record NamespacePlanner(
             it ->
                 "The newest backup of %s, %s, is in target '%s'"
                     .formatted(claim, it.id(), it.target()));
-  }
-
-  /**
-   * Returns a warning for each target with unreadable backups.
-   *
-   * @param unavailable receives the targets that the plan must do without
-   */
-  private List<String> awaitListings(Request request, Set<String> unavailable, Deadline deadline) {
-    List<String> warnings = new ArrayList<>();
-    List<String> names =
-        request.target().isEmpty()
-            ? catalog.targets.list().stream().map(Versioned::key).toList()
-            : List.of(request.target());
-    targets
-        .awaitListings(names, "namespace/" + request.namespace(), deadline)
-        .forEach(
-            (name, target) -> {
-              if (!target.available() && request.choosesPoints()) {
-                // The plan shows the age of its choice, and a snapshot must not depend on a bucket.
-                unavailable.add(name);
-                warnings.add(
-                    "Backup target '%s' is unavailable, and may have nearer points: %s"
-                        .formatted(name, target.message()));
-                return;
-              }
-              if (!target.available()) {
-                throw new RefusedException(
-                    Kind.WRONG_STATE,
-                    "backup target '%s' may hold the newest data, and is unavailable: %s. Repair"
-                        + " it, or name another target",
-                    name,
-                    target.message());
-              }
-              if (!target.message().isEmpty()) {
-                warnings.add(
-                    "Backup target '%s' has an unreadable backup, which may be of this namespace: %s"
-                        .formatted(name, target.message()));
-              }
-            });
-    return warnings;
   }
 
   /** A deleted claim of which only snapshots remain is not selected. */

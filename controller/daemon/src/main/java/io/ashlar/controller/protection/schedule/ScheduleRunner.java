@@ -137,8 +137,11 @@ public final class ScheduleRunner {
     if (!observed.equals(schedule)) {
       return observed;
     }
+    if (schedule.sinceMillis() == 0) {
+      return schedules.started(name, schedule);
+    }
     // A clock that was set back must not postpone the schedule.
-    if (schedule.sinceMillis() == 0 || schedule.sinceMillis() > now + RETRY_WINDOW.toMillis()) {
+    if (schedule.sinceMillis() > now + RETRY_WINDOW.toMillis()) {
       return schedule.countingFrom(now);
     }
     try {

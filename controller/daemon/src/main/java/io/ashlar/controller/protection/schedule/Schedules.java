@@ -82,10 +82,28 @@ public final class Schedules {
         unknown(spec, matching(spec)).stream().filter(it -> !named.contains(it)).toList();
     require(unknown.isEmpty(), "no such volume: %s", unknown);
     return records()
-        .create(
-            name, observed(ScheduleRecord.of(spec).countingFrom(cluster.platform().epochMillis())))
+        .create(name, observed(started(name, ScheduleRecord.of(spec))))
         .or(() -> records().update(name, old -> observed(old.with(spec))))
         .orElseGet(() -> get(name));
+  }
+
+  /**
+   * Counts from now, and makes the first backup due at once. A schedule that has left backups
+   * behind waits for its time: its claims may have come back empty, and retention would then expire
+   * their data.
+   */
+  ScheduleRecord started(String name, ScheduleRecord schedule) {
+    long now = cluster.platform().epochMillis();
+    ScheduleSpec spec = schedule.spec();
+    boolean first =
+        schedule.lastRun().isEmpty()
+            && !spec.target().isEmpty()
+            && !spec.suspend()
+            && records().allows(Feature.REQUESTED_RUNS)
+            && catalog.backups.cached().values().stream()
+                .noneMatch(it -> it.manifest().schedule().equals(name))
+            && !select(spec).isEmpty();
+    return first ? schedule.countingFrom(now).requested(now) : schedule.countingFrom(now);
   }
 
   /** See {@link RetentionState#observed}. */

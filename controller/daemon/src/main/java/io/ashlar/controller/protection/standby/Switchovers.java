@@ -25,8 +25,10 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -82,7 +84,9 @@ public record Switchovers(
     targets.requireWritable(target);
     targets.requireAvailable(target);
     volumes.forEach(this::requireDemotable);
-    String name = "demoted-" + cluster.randomId().substring(8);
+    String name =
+        unfinishedName(volumes, target)
+            .orElseGet(() -> "demoted-" + cluster.randomId().substring(8));
     List<VolumeRecord> marked = new ArrayList<>();
     for (VolumeRecord volume : volumes) {
       marked.add(
@@ -142,6 +146,25 @@ public record Switchovers(
         "name the target that the standby follows: the volumes have backups in %s",
         targets.isEmpty() ? "none" : targets);
     return targets.getFirst();
+  }
+
+  /**
+   * The name of an interrupted demotion of all these volumes. The cache may lack its backups yet,
+   * and with a second group of final backups, a standby could take over from the wrong one.
+   */
+  private Optional<String> unfinishedName(List<VolumeRecord> volumes, String target) {
+    Set<String> names = new HashSet<>();
+    for (VolumeRecord volume : volumes) {
+      Optional<Restore> restore = RestoreChanges.active(volume);
+      if (restore.isEmpty()
+          || restore.get().phase() != Phase.DEMOTING
+          || !restore.get().source().target().equals(target)
+          || finalBackup(volume).flatMap(this::loss).isPresent()) {
+        return Optional.empty();
+      }
+      names.add(restore.get().source().id());
+    }
+    return names.size() == 1 ? names.stream().findFirst() : Optional.empty();
   }
 
   private boolean needsNoDemotion(VolumeRecord volume, String target) {

@@ -273,7 +273,10 @@ record RecordedOperations(
                   true);
           case SWITCHING ->
               state.failure().isEmpty()
-                  ? Status.running("switching", "the claim's scheduled pods to be deleted", true)
+                  ? Status.running(
+                      "switching",
+                      "the claim's scheduled pods to be deleted",
+                      state.together().isEmpty())
                   : Status.running(
                       "reversing",
                       "Kubernetes to accept PersistentVolume " + state.before().volumeName(),

@@ -21,6 +21,7 @@ final class IdentitiesTest {
         new OperationSpec.Rewind(List.of(claims), null, "good", null),
         null,
         null,
+        null,
         null);
   }
 

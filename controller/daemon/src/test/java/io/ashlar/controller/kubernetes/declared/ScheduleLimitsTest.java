@@ -10,9 +10,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ScheduleLimitsTest {
   private static final List<SchedulePolicySpec> POLICIES =
       List.of(
-          new SchedulePolicySpec(List.of("team-*"), null, "1m", 500, null),
-          new SchedulePolicySpec(List.of("team-db"), List.of("offsite"), "1d", 30, null),
-          new SchedulePolicySpec(List.of("guest"), null, null, null, 0));
+          new SchedulePolicySpec(List.of("team-*"), null, "1m", 500, null, null, null),
+          new SchedulePolicySpec(
+              List.of("team-db"), List.of("offsite"), "1d", 30, null, null, null),
+          new SchedulePolicySpec(List.of("guest"), null, null, null, 0, null, null));
 
   @ParameterizedTest
   @CsvSource(

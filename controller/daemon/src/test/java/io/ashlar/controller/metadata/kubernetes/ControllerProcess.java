@@ -23,10 +23,12 @@ final class ControllerProcess implements AutoCloseable {
   private static final Path JAVA_BIN = Path.of(System.getProperty("java.home"), "bin");
 
   private final Process process;
+  private final Path apiSocket;
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final ManagedChannel channel;
 
   ControllerProcess(Path folder, Path kubeconfig, int controlPort, String heap) throws Exception {
+    apiSocket = folder.resolve("api.sock");
     Path socket = folder.resolve("csi.sock");
     Files.deleteIfExists(socket);
     List<String> command = new ArrayList<>(List.of(JAVA_BIN.resolve("java").toString()));
@@ -69,6 +71,33 @@ final class ControllerProcess implements AutoCloseable {
 
   ControllerGrpc.ControllerBlockingStub csi() {
     return ControllerGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
+  }
+
+  /**
+   * Returns the status of the response, and the seconds that it took.
+   *
+   * @param request a path, and for a POST a space and its body
+   */
+  String time(String request) throws IOException {
+    String[] parts = request.replace('\'', '"').split(" ", 2);
+    List<String> curl =
+        new ArrayList<>(
+            List.of(
+                "curl",
+                "-s",
+                "-m",
+                "60",
+                "-o",
+                "/dev/null",
+                "-w",
+                "%{http_code} %{time_total}",
+                "--unix-socket",
+                apiSocket.toString(),
+                "http://localhost/api/v1" + parts[0]));
+    if (parts.length > 1) {
+      curl.addAll(List.of("--json", parts[1]));
+    }
+    return output(curl.toArray(String[]::new));
   }
 
   Duration cpu() {

@@ -43,6 +43,26 @@ final class ScaleBenchmark {
   /** One period of the slowest sweep. */
   private static final Duration IDLE = Duration.ofSeconds(30);
 
+  /** All claims are in one namespace, which is the worst case for a restore's plan. */
+  private static final List<String> REQUESTS =
+      List.of(
+          "/status",
+          "/usage",
+          "/checklist",
+          "/nodes",
+          "/volumes",
+          "/volumes?namespace=default&selector=app",
+          "/volumes/default:pvc-7",
+          "/volumes/default:pvc-7/history",
+          "/snapshots",
+          "/backups",
+          "/trash",
+          "/operations",
+          "/events",
+          "/what-if?nodes=node-1",
+          "/restore-plans {'namespace':'default','claims':['pvc-7'],'at':'1m'}",
+          "/restore-plans {'namespace':'default'}");
+
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private KubernetesClient client;
   private Records<VolumeRecord> records;
@@ -106,6 +126,11 @@ final class ScaleBenchmark {
         100.0 * controller.cpu().minus(before).toMillis() / IDLE.toMillis(),
         heap >> 20);
     assertThat(listed(controller)).isEqualTo(volumes);
+    for (String request : REQUESTS) {
+      print(
+          "%d volumes: %s: status and seconds %s, again %s",
+          count, request, controller.time(request), controller.time(request));
+    }
     return cost;
   }
 
