@@ -3,7 +3,7 @@
 # BASE only builds, and is no part of the image. Its apt sources must have JDK 25.
 ARG BASE=docker.io/library/debian:trixie-slim
 FROM ${BASE} AS build
-# For a company's network: see docs/getting-started.md#behind-a-proxy. The builder itself passes the proxy variables.
+# For a company's network: see docs/reference/platforms.md#build-behind-a-proxy. The builder itself passes the proxy variables.
 ARG EXTRA_CA
 ARG MAVEN_MIRROR
 ARG NPM_CONFIG_REGISTRY

@@ -16,7 +16,6 @@ DOCS = TOP / "docs"
 README = TOP / "README.md"
 CONTENTS = DOCS / "contents.md"
 RELATIVE_LINK = re.compile(r"(?<=\]\()(?![a-z]+:)[^)#\s]+")
-SECTIONS = {"guides": "Operate", "reference": "Look up", "internals": "Design"}
 
 
 def site_path(source: Path) -> str:
@@ -30,16 +29,14 @@ def site_path(source: Path) -> str:
 
 
 def on_config(config: Any) -> None:
-    """A page that the contents do not list goes to the section of its directory."""
-    table = CONTENTS.read_text()
+    """A page that the contents do not list goes to the section for developers."""
     sections = {
-        title: re.findall(r"\]\(([^)#]+)\)", row)
-        for title, row in re.findall(r"^\| ([^|]+) \| (\[.*)", table, re.MULTILINE)
+        part.splitlines()[0]: re.findall(r"\]\(([^)#]+)\)", part) for part in CONTENTS.read_text().split("\n## ")[1:]
     }
     listed = {page for pages in sections.values() for page in pages}
     for page in sorted(DOCS.rglob("*.md")):
         if site_path(page) not in listed and not config.not_in_nav.match_file(site_path(page)):
-            sections[SECTIONS.get(page.parent.name, "Develop")].append(site_path(page))
+            sections["For developers"].append(site_path(page))
     config.nav = ["index.md", *({title: pages} for title, pages in sections.items())]
 
 

@@ -89,7 +89,7 @@ sidecars:
   snapshotter:
     enabled: auto
     image: registry.k8s.io/sig-storage/csi-snapshotter:v8.7.1
-  # Changed block tracking for backup tools (docs/reference/backup-tools.md). Needs the SnapshotMetadataService CRD.
+  # Changed block tracking for backup tools (docs/guides/backup.md#interfaces-for-backup-tools). Needs the SnapshotMetadataService CRD.
   snapshotMetadata:
     enabled: false
     image: registry.k8s.io/sig-storage/csi-snapshot-metadata:v1.0.0
@@ -136,7 +136,7 @@ node:
   backupScratch: 16G
   # Marks a node's loop devices; $(NODE_NAME) may be part of it. The default gets a suffix that is unique to the node.
   tag: ashlar
-  # Kernel interface of new volume devices: auto, ublk, nbd or fuse. See docs/reference/kernels.md.
+  # Kernel interface of new volume devices: auto, ublk, nbd or fuse. See docs/reference/platforms.md#kernels-and-processors.
   frontEnd: auto
   # Threads of the data path: 1 to 16, or auto for half of the daemon's CPUs.
   dataLoops: auto

@@ -17,8 +17,8 @@ import javax.crypto.spec.GCMParameterSpec;
 
 /**
  * Encrypts single blocks with AES-256-GCM (NIST SP 800-38D) and checks and decrypts them. Why no
- * key meets a nonce twice is argued in docs/reference/encryption.md: the nonce is the block's
- * version, and the key is one of this coordinator instance and this epoch.
+ * key meets a nonce twice is argued in docs/guides/encryption.md: the nonce is the block's version,
+ * and the key is one of this coordinator instance and this epoch.
  *
  * <p>Works in arrays of its own, because the JDK allocates and copies more for direct buffers.
  * Belongs to one thread.

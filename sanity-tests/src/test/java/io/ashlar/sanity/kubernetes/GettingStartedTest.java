@@ -8,12 +8,12 @@ import io.ashlar.sanity.cluster.Commands;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs docs/getting-started.md as written, on a cluster where Ashlar is not installed. */
-@NeedsMachines("powers nodes off")
+/** Runs docs/install.md as written, on a cluster where Ashlar is not installed. */
+@NeedsMachines("installs the chart itself")
 @Check(
     name = "87-getting-started",
     needs = Need.KUBERNETES,
-    paths = {"^docs/getting-started\\.md$", "/quick-start$"},
+    paths = {"^docs/install\\.md$", "/quick-start$"},
     before = "deploy/package/build")
 final class GettingStartedTest extends KubernetesScenario {
   @Test
@@ -23,19 +23,6 @@ final class GettingStartedTest extends KubernetesScenario {
     assertThat(run("Create a volume"))
         .containsPattern("default/first-volume +1 GiB .* Healthy")
         .containsPattern("default/first-volume +worker");
-    run("Watch a failover");
-    String pod = kube.pods("app=writer").getFirst();
-    String node = kube.field("pod/" + pod, ".spec.nodeName");
-    String synced =
-        kube.kubectl("exec", pod, "--", "sh", "-c", "cat /data/dates; sync /data/dates");
-    kube.machine("poweroff", node);
-    await("the node is NotReady", () -> !isReady(node));
-    assertThat(run("See the result"))
-        .contains("VolumeFailedOver", synced)
-        // The node may have run a controller, whose replacement responds.
-        .containsAnyOf("Node " + node + " is unreachable", "The controller has just started");
-    kube.machine("start", node);
-    assertThat(run("Recover")).containsPattern("State: +Healthy");
     run("Clean up");
   }
 

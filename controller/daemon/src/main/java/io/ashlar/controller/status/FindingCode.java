@@ -10,7 +10,7 @@ public enum FindingCode {
   ADOPTION_IN_PROGRESS(
       "A node is taking over the disks of another one.",
       "Keep the disks attached, and the old machine off. It normally takes seconds.",
-      "disks.md#what-happens-in-an-adoption"),
+      "move-disks.md#what-happens-in-an-adoption"),
   AUTHORITY_MISMATCH(
       "A node's certificate is from an authority that the controllers do not have: the metadata"
           + " store was restored to before a rotation, or the node missed one.",
@@ -156,12 +156,12 @@ public enum FindingCode {
   DISKS_ADOPTABLE(
       "A node has all disks of a pool whose own node is unreachable.",
       "If the old machine stays off, run `ashlar node adopt`, or delete its Node object.",
-      "disks.md#move-the-disks"),
+      "move-disks.md#move-the-disks"),
   DISKS_NOT_ADOPTABLE(
       "A node has disks of an unreachable node, but they are incomplete or outdated, or it has its"
           + " own.",
       "Attach all the original disks to a node that has none of their class.",
-      "disks.md#what-is-refused"),
+      "move-disks.md#what-is-refused"),
   DISK_MISSING(
       "One of a node's disks was not found at its start.",
       "Reattach it and restart the node daemon. Remove it only if it is lost for good.",
@@ -543,7 +543,7 @@ public enum FindingCode {
   VOLUME_DEMOTED(
       "A volume was demoted, and no other has taken over.",
       "Promote the standby in the other cluster, or cancel the demotion.",
-      "mirrors.md#switch-single-standbys-over"),
+      "../reference/standbys.md#switch-single-standbys-over"),
   VOLUME_EXCEEDS_POOLS(
       "A volume is larger than every pool of its disk class, so its writes will wait for space"
           + " before its file system is full.",

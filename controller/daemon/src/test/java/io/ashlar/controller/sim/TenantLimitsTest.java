@@ -64,6 +64,7 @@ final class TenantLimitsTest {
     "before-upgrade, true",
     "manual-20260301-140000-0a1b, true",
     "manual-20260301-140000-0a1b@vol-1, true",
+    "before-rewind-20260301-140000-3e9a71c4, true",
     "hourly-20260301-140000, false",
     "hourly-20260301-140000@vol-1, false",
     "ashlar-backup-1, false",

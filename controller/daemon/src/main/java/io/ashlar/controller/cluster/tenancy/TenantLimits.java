@@ -23,7 +23,7 @@ public record TenantLimits(int snapshotsMax, int backupsMax, Optional<List<Strin
   /** The snapshots of schedules, backups and VolumeSnapshots, which their makers delete. */
   private static final Pattern MANAGED =
       Pattern.compile(
-          "(%s|(group)?snapshot-[0-9a-f]{8}-[0-9a-f]{4}-).*|.*-[0-9]{8}-[0-9]{6}(-[0-9a-f]{8}|@vol-.*)?"
+          "(%s|(group)?snapshot-[0-9a-f]{8}-[0-9a-f]{4}-).*|(?!before-rewind-).*-[0-9]{8}-[0-9]{6}(-[0-9a-f]{8}|@vol-.*)?"
               .formatted(BackupRecord.SNAPSHOT_PREFIX));
 
   /** Whether a tenant may take and delete a snapshot of this name. */
