@@ -8,10 +8,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.checks.Check.Need;
 import io.ashlar.sanity.checks.Check.Tier;
+import io.ashlar.sanity.fixture.Checkout;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -42,14 +45,15 @@ final class ApplicationRestoreTest extends DefaultsScenario {
 
   @Test
   void oneCommandGetsTheApplicationBack(@TempDir Path offsite) throws Exception {
-    Path share = Files.createDirectory(offsite.resolve("share"));
+    Path share = Files.createDirectories(kube.onNode("shared", "/backup"));
     installIn("ashlar", "backup.hostPath=" + share);
     kube.kubectl(
         "create",
         "secret",
         "generic",
         "any-name",
-        "--from-literal=encryption-key=" + "5a".repeat(32));
+        "--from-literal=encryption-key="
+            + Base64.getEncoder().encodeToString(new SecureRandom().generateSeed(32)));
 
     kube.kubectl("create", "namespace", "shop");
     deploy("shop");
@@ -87,7 +91,7 @@ final class ApplicationRestoreTest extends DefaultsScenario {
     plugin("usage");
     assertThat(plugin("status")).doesNotContain("Nothing is backed up");
     plugin("volume", "list");
-    aSecondClusterRestoresIt(offsite.resolve("kit.yaml"), share);
+    aSecondClusterRestoresIt(offsite, share);
   }
 
   private void aManifestRewindsIt(String time) throws Exception {
@@ -168,10 +172,13 @@ final class ApplicationRestoreTest extends DefaultsScenario {
     awaitRows("shop", "real", "real");
   }
 
-  private void aSecondClusterRestoresIt(Path kit, Path share) throws Exception {
+  private void aSecondClusterRestoresIt(Path offsite, Path share) throws Exception {
+    Path kit = offsite.resolve("kit.yaml");
     plugin("backup", "create", "-n", "shop");
     plugin("cluster", "recovery-kit", kit.toString());
+    Checkout.shell("cp -a %s %s/repository", share, offsite);
     replaceCluster("--plain");
+    Checkout.shell("mkdir -p %2$s && cp -a %1$s/repository/. %2$s", offsite, share);
     installIn("ashlar", "backup.hostPath=" + share);
     plugin("cluster", "recovery-kit", "--restore", kit.toString());
     for (String namespace : List.of("shop", "shop-copy")) {

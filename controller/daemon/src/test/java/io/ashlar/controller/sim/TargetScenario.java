@@ -9,6 +9,7 @@ import io.ashlar.controller.state.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.volume.SizeRange;
 import io.ashlar.controller.volume.VolumeRequest;
+import io.ashlar.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -273,9 +274,9 @@ final class TargetScenario {
       timeline.note("restore_points_chosen", pending.getMessage());
       expected = choose(pending.getMessage(), from);
       next =
-          site.provision(
-              CLAIM,
-              expected.map(it -> Map.of(FROM, from, POINT, it)).orElse(Map.of(FROM, "none")));
+          expected.isPresent()
+              ? site.provision(CLAIM, Map.of(FROM, from, POINT, expected.get()))
+              : startEmpty();
     }
     token = expected.map(tokensByBackup::get).orElse(0L);
     site.expect(next, token, "in a claim that came back");
@@ -286,6 +287,16 @@ final class TargetScenario {
       selection.add(site.record(next).spec().name());
       schedule();
     }
+  }
+
+  /** With the label that the message advises, which the claim's backups then record. */
+  private VolumeId startEmpty() {
+    Map<String, String> label = Map.of(FROM, "none");
+    site.world.kubernetes.claimMetadata.put(
+        CLAIM, new ClaimMetadata(label, Map.of(), "ashlar", "", "{}", 0));
+    VolumeId volume = site.provision(CLAIM, label);
+    site.world.kubernetes.claimMetadata.remove(CLAIM);
+    return volume;
   }
 
   /** One of the offered backups that the named target has. Empty to start empty. */

@@ -1,7 +1,6 @@
 package io.ashlar.controller.cluster.tenancy;
 
 import io.ashlar.controller.cluster.history.Histories;
-import io.ashlar.controller.cluster.request.Checks;
 import io.ashlar.controller.state.BackupRecord;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.SnapshotTerms;
@@ -34,7 +33,8 @@ public record TenantLimits(int snapshotsMax, int backupsMax, Optional<List<Strin
   /** Admits a repeated request, which adds no snapshot. */
   public void admitSnapshot(VolumeRecord volume, String name) {
     if (!isManual(name)) {
-      throw Checks.invalid(
+      throw new RefusedException(
+          RefusedException.Kind.INVALID,
           "'%s' is named like the snapshots of a schedule, a backup or a VolumeSnapshot: choose"
               + " another name",
           name);
@@ -72,7 +72,8 @@ public record TenantLimits(int snapshotsMax, int backupsMax, Optional<List<Strin
             .filter(it -> wanted.orElse(it).equals(it))
             .toList();
     if (allowed.size() > 1) {
-      throw Checks.invalid("name one of the targets %s", allowed);
+      throw new RefusedException(
+          RefusedException.Kind.INVALID, "name one of the targets %s", allowed);
     }
     if (allowed.isEmpty()) {
       throw new RefusedException(
