@@ -122,11 +122,13 @@ final class ApplicationRestoreTest extends DefaultsScenario {
             .redirectError(Redirect.INHERIT)
             .start();
     try {
+      String url = ui.inputReader().readLine();
+      // The plugin and its kubectl proxy run in the cluster's network namespace.
+      String plugin = "--target=" + ui.descendants().toList().getLast().pid();
       ProcessBuilder browser =
-          new ProcessBuilder("node_modules/.bin/playwright", "test", "restore.spec");
-      browser
-          .environment()
-          .putAll(Map.of("ASHLAR_URL", ui.inputReader().readLine(), "RESTORE_AT", time));
+          new ProcessBuilder(
+              "nsenter", "--net", plugin, "node_modules/.bin/playwright", "test", "restore.spec");
+      browser.environment().putAll(Map.of("ASHLAR_URL", url, "RESTORE_AT", time));
       assertThat(
               browser
                   .directory(kube.top().resolve("controller/ui").toFile())

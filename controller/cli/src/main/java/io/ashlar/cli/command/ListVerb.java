@@ -125,9 +125,4 @@ public abstract class ListVerb<T extends ApiObject> extends Verb {
       }
     }
   }
-
-  /** Whether the table names claims, and leaves out generated names and ids. */
-  protected final boolean isCompact(Api api) {
-    return format() == Format.table && api.kubernetes().isPresent();
-  }
 }

@@ -82,6 +82,11 @@ public abstract class Verb implements Callable<Integer> {
     return server.usesKubernetes();
   }
 
+  /** Whether the table names claims, and leaves out generated names and ids. */
+  protected final boolean isCompact(Api api) {
+    return format == Format.table && api.kubernetes().isPresent();
+  }
+
   protected final Format format() {
     return format;
   }

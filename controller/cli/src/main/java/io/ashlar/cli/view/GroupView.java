@@ -51,6 +51,11 @@ public final class GroupView<T extends ApiObject> implements View<T> {
     return ItemList.of(found.values().stream().map(List::getFirst).toList());
   }
 
+  /** The table of these members. */
+  public String tableOf(List<T> members) {
+    return table(collapse(ItemList.of(members)).items());
+  }
+
   @Override
   public List<String> columns() {
     return columns;

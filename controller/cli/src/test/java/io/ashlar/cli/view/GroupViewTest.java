@@ -3,7 +3,6 @@ package io.ashlar.cli.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.ashlar.cli.client.binding.ItemList;
 import io.ashlar.cli.client.generated.Backup;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,11 +34,7 @@ final class GroupViewTest {
             backup("alone", "", "data", "none"),
             backup("monday-2", "g", "data", "damaged"));
 
-    assertThat(
-            view.table(view.collapse(ItemList.of(all)).items())
-                .replaceAll(" +", " ")
-                .lines()
-                .skip(1))
+    assertThat(view.tableOf(all).replaceAll(" +", " ").lines().skip(1))
         .containsExactly(
             "monday shop/data,shop/wal offsite ready,damaged 2 MiB today none,damaged",
             "alone shop/data offsite ready 1 MiB today none");

@@ -67,6 +67,19 @@ public final class BackupCommands {
 
   private BackupCommands() {}
 
+  /** A command whose result is one backup or a group. */
+  abstract static class GroupVerb extends JobVerb {
+    final void show(Api api, List<Backup> members) {
+      if (members.size() == 1) {
+        print(members.getFirst(), VIEW);
+      } else if (isCompact(api)) {
+        out().print(GroupView.ofBackups().tableOf(members));
+      } else {
+        printList(members, VIEW);
+      }
+    }
+  }
+
   private static boolean isDamaged(Backup backup) {
     return backup.verification().is(BackupVerification.DAMAGED);
   }
@@ -138,7 +151,7 @@ public final class BackupCommands {
         "Example: ashlar backup create -n shop",
         "Example: ashlar backup create monday --volume shop/data --target offsite"
       })
-  static final class Create extends JobVerb implements ClaimSelection.User {
+  static final class Create extends GroupVerb implements ClaimSelection.User {
     @Parameters(
         index = "0",
         arity = "0..1",
@@ -204,11 +217,7 @@ public final class BackupCommands {
         warnOfDamage(api, backup);
         results.add(backup);
       }
-      if (results.size() == 1) {
-        print(results.getFirst(), VIEW);
-      } else {
-        printList(results, VIEW);
-      }
+      show(api, results);
     }
 
     private void warnOfDamage(Api api, Backup backup) throws Failure, InterruptedException {
@@ -234,7 +243,7 @@ public final class BackupCommands {
       name = "verify",
       mixinStandardHelpOptions = true,
       description = "Downloads a backup on a node and checks every object.")
-  static final class Verify extends JobVerb {
+  static final class Verify extends GroupVerb {
     @Parameters(index = "0", paramLabel = "BACKUP", description = "Its name or id.")
     private String backup;
 
@@ -248,11 +257,7 @@ public final class BackupCommands {
       for (Backup member : members) {
         results.add(await(api, member.id()));
       }
-      if (results.size() == 1) {
-        print(results.getFirst(), VIEW);
-      } else {
-        printList(results, VIEW);
-      }
+      show(api, results);
     }
 
     private Backup await(Api api, String id) throws Failure, InterruptedException {

@@ -157,6 +157,9 @@ abstract class PlannedRestore extends RestoreCommands.RestoreVerb {
     for (BegunClaim claim : claims) {
       if (claim.action().equals("backup")) {
         var _ = await(api, poll(api, Operations.getRestore(claim.volumeId())));
+        if (waits()) {
+          notes().println(Terminal.printable("Restored claim %s.".formatted(claim.name())));
+        }
       }
     }
   }

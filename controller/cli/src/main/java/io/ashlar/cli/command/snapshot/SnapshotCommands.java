@@ -145,7 +145,12 @@ public final class SnapshotCommands {
         print(api.call(Operations.createSnapshot(request)), VIEW);
       } else {
         NewGroupSnapshot request = NewGroupSnapshot.builder().name(name).volumes(volumes).build();
-        printList(api.call(Operations.createGroupSnapshot(request)), VIEW);
+        ItemList<Snapshot> members = api.call(Operations.createGroupSnapshot(request));
+        if (isCompact(api)) {
+          out().print(GroupView.ofSnapshots().tableOf(members.items()));
+        } else {
+          printList(members, VIEW);
+        }
       }
     }
   }
