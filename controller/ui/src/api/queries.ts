@@ -67,6 +67,12 @@ export const useIdentity = () =>
 /** A tenant sees the volumes of some namespaces, and nothing of the cluster. */
 export const useIsTenant = () => useIdentity().data?.role === "tenant";
 
+/** Rewrites the commands in a text as the user has to type them. */
+export function useAsTyped(): (text: string) => string {
+  const plugin = useIdentity().data?.kubernetes;
+  return (text) => (plugin ? text.replace(/(^|['`])ashlar /g, "$1kubectl ashlar ") : text);
+}
+
 export const useCluster = () =>
   useQuery({
     queryKey: ["/cluster"],

@@ -1,6 +1,7 @@
 import { useChecklistPolled } from "../api/queries";
 import { count } from "../model/format";
 import { ToneIcon } from "./Badge";
+import { Remedy } from "./Command";
 import { Loaded } from "./Loaded";
 import { Card } from "./Page";
 import { VolumeLink } from "./VolumeCells";
@@ -22,7 +23,9 @@ export function Checklist() {
                   <ToneIcon tone="warning" />
                   <div>
                     <strong>{message}</strong> <span class="muted">[{name}]</span>
-                    <p class="muted">{remedy}</p>
+                    <p class="muted">
+                      <Remedy text={remedy} />
+                    </p>
                     <div class="links">
                       {volumes.slice(0, VOLUMES_SHOWN).map((volume) => (
                         <VolumeLink key={volume.id} {...volume} />

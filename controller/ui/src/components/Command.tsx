@@ -1,7 +1,9 @@
 import { Copy } from "lucide-preact";
+import { useAsTyped } from "../api/queries";
 import { showToast } from "../state/overlays";
 
-export function Command({ text }: { text: string }) {
+export function Command(props: { text: string }) {
+  const text = useAsTyped()(props.text);
   const copy = async () => {
     try {
       await navigator.clipboard.writeText(text);
@@ -18,4 +20,9 @@ export function Command({ text }: { text: string }) {
       </button>
     </span>
   );
+}
+
+/** Advice that may quote commands. */
+export function Remedy({ text }: { text: string }) {
+  return <>{useAsTyped()(text)}</>;
 }

@@ -3,7 +3,7 @@ import type { Status } from "../api/types";
 import { capitalize, count, sentence } from "../model/format";
 import { href } from "../model/route";
 import { ToneIcon } from "./Badge";
-import { Command } from "./Command";
+import { Command, Remedy } from "./Command";
 import { VolumeLink } from "./VolumeCells";
 
 const VOLUMES_SHOWN = 4;
@@ -24,7 +24,7 @@ export function Health({ status }: { status: Status }) {
               <div>
                 <strong>{capitalize(finding.message)}</strong> <span class="muted">[{finding.code}]</span>
                 <p class="muted">
-                  {sentence(finding.remedy)}{" "}
+                  <Remedy text={sentence(finding.remedy)} />{" "}
                   {finding.command &&
                     !finding.actions?.some(({ verb }) => finding.command.startsWith(`ashlar ${verb}`)) && (
                       <Command text={finding.command} />

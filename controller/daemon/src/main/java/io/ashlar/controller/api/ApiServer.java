@@ -125,7 +125,9 @@ public final class ApiServer implements AutoCloseable {
     all.add(new IoResource(context));
     all.add(new DiagnosisResource(context));
     all.add(new EventsResource(context));
-    all.add(new SessionResource(exchange -> Scope.of(exchange).namespaces()));
+    all.add(
+        new SessionResource(
+            exchange -> Scope.of(exchange).namespaces(), context.claims().isPresent()));
     context.backups().ifPresent(backups -> all.addAll(backupResources(context, backups)));
     return all;
   }

@@ -139,7 +139,7 @@ public final class Exclusion {
   /** The same for one stage. */
   public static void require(VolumeRecord volume, Stage running, Request request) {
     Verdict verdict = verdict(running, request);
-    String name = volume.spec().name();
+    String name = volume.displayName();
     if (verdict == Verdict.WAIT) {
       throw new RefusedException(
           RefusedException.Kind.IN_PROGRESS,

@@ -113,7 +113,7 @@ public final class RestoreChanges {
         .ifPresent(
             reason -> {
               throw new RefusedException(
-                  Kind.WRONG_STATE, "volume %s cannot be used: %s", volume.spec().name(), reason);
+                  Kind.WRONG_STATE, "volume %s cannot be used: %s", volume.displayName(), reason);
             });
   }
 

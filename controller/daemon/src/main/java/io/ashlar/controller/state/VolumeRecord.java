@@ -784,4 +784,11 @@ public record VolumeRecord(
           evictions);
     }
   }
+
+  /** For messages: its claim, or else its name. A deleted volume's claim may have a successor. */
+  public String displayName() {
+    return visible()
+        ? spec.claim().map(ClaimState::qualifiedName).orElse(spec.name())
+        : spec.name();
+  }
 }

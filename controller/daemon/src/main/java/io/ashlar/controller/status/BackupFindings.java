@@ -6,7 +6,6 @@ import io.ashlar.controller.protection.drill.DrillState;
 import io.ashlar.controller.protection.repository.Targets;
 import io.ashlar.controller.protection.standby.follow.Standby;
 import io.ashlar.controller.state.BackupRecord;
-import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.Restore;
 import io.ashlar.controller.state.RestoreChanges;
 import io.ashlar.controller.state.VolumeRecord;
@@ -253,9 +252,7 @@ final class BackupFindings {
   }
 
   private static Finding.Subject subject(VolumeRecord volume) {
-    return new Finding.Subject(
-        volume.id().value(),
-        volume.spec().claim().map(ClaimState::qualifiedName).orElse(volume.spec().name()));
+    return new Finding.Subject(volume.id().value(), volume.displayName());
   }
 
   /** When the volume that has gone longest without one last passed a drill; null if none has. */

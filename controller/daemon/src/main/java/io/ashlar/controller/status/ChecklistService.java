@@ -6,6 +6,7 @@ import io.ashlar.controller.metadata.Records.Versioned;
 import io.ashlar.controller.metadata.keys.KeyCopies;
 import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.protection.BackupContext;
+import io.ashlar.controller.protection.LastBackups;
 import io.ashlar.controller.protection.drill.DrillState;
 import io.ashlar.controller.state.BackupRecord;
 import io.ashlar.controller.state.RestoreChanges;
@@ -66,11 +67,19 @@ public record ChecklistService(
     return Checklist.of(
         cluster.volumes().cached().values().stream()
             .filter(ChecklistService::needsProtection)
-            .map(it -> facts(it, good.getOrDefault(it.id().value(), List.of()), available, zones))
+            .map(it -> facts(it, backupsOf(it, good), available, zones))
             .toList(),
         countZones(zones.values().stream()),
         status.report().findings(),
         suspended);
+  }
+
+  /** A restored volume counts its predecessor's last backup, until it has one of its own. */
+  private List<BackupRecord> backupsOf(VolumeRecord volume, Map<String, List<BackupRecord>> good) {
+    List<BackupRecord> own = good.get(volume.id().value());
+    return own != null
+        ? own
+        : backups.flatMap(it -> new LastBackups(it).of(volume)).stream().toList();
   }
 
   /** Standbys, unfinished restores and temporary claims hold only copies of other data. */

@@ -25,3 +25,4 @@ components:
         user: {type: string}
         role: {enum: [none, viewer, admin, tenant], description: "A tenant has no role, but rights on the claims of some namespaces."}
         namespaces: {type: array, items: {type: string}, description: "Those with volumes or backups whose claims the caller may list. Absent for an admin."}
+        kubernetes: {type: boolean, description: "Whether the cluster runs on Kubernetes, where the CLI is kubectl ashlar."}

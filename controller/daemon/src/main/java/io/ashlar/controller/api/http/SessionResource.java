@@ -12,15 +12,18 @@ import java.util.function.Function;
 
 /** The caller's own identity. These routes need no role. */
 public final class SessionResource implements Resource {
-  private record Identity(String user, String role, Optional<NavigableSet<String>> namespaces) {}
+  private record Identity(
+      String user, String role, Optional<NavigableSet<String>> namespaces, boolean kubernetes) {}
 
   private final Function<Context, NavigableSet<String>> visible;
+  private final boolean kubernetes;
 
   /**
    * @param visible the namespaces in which a request's caller is a tenant
    */
-  public SessionResource(Function<Context, NavigableSet<String>> visible) {
+  public SessionResource(Function<Context, NavigableSet<String>> visible, boolean kubernetes) {
     this.visible = visible;
+    this.kubernetes = kubernetes;
   }
 
   @Override
@@ -49,7 +52,8 @@ public final class SessionResource implements Resource {
             : Optional.of(visible.apply(exchange)).filter(it -> !it.isEmpty());
     String role =
         caller.role() == Role.NONE && namespaces.isPresent() ? "tenant" : caller.role().text();
-    Json.respond(exchange, 200, Json.TYPE, new Identity(caller.user(), role, namespaces));
+    Json.respond(
+        exchange, 200, Json.TYPE, new Identity(caller.user(), role, namespaces, kubernetes));
   }
 
   private static void signOut(Context exchange) {

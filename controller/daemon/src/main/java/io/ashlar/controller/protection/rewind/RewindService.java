@@ -276,7 +276,7 @@ public final class RewindService {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "volume %s is being rewound together with others: name them all, or wait for that rewind",
-          volume.spec().name());
+          volume.displayName());
     }
     if (!volume.visible()
         || volume.snapshots().numbered(target.number()).filter(it -> !it.hidden()).isEmpty()) {

@@ -130,7 +130,7 @@ public final class RollbackTransitions {
       return record.withRewind(
           rewind.failed(
               "volume %s could not return to its safety snapshot, and stays rewound"
-                  .formatted(record.spec().name())));
+                  .formatted(record.displayName())));
     }
     if (Rewind.isRollingBack(record) && record.membership().canCancelRollback()) {
       return cancel(record, true).withRewind(rewind.failed(Rewind.CANCELLED));

@@ -54,7 +54,7 @@ public record VolumeHolds(Cluster cluster, Optional<ClaimObjects> claims) {
         .map(
             it ->
                 "volume %s %s: repair it as 'ashlar status' advises, and repeat the command"
-                    .formatted(volume.spec().name(), it));
+                    .formatted(volume.displayName(), it));
   }
 
   /** Checked before any pod is stopped, and until the operation commits. */
@@ -67,7 +67,7 @@ public record VolumeHolds(Cluster cluster, Optional<ClaimObjects> claims) {
       throw new RefusedException(
           RefusedException.Kind.IN_PROGRESS,
           "no node has reported an intact replica of volume %s yet",
-          volume.spec().name());
+          volume.displayName());
     }
   }
 
@@ -78,7 +78,7 @@ public record VolumeHolds(Cluster cluster, Optional<ClaimObjects> claims) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "volume %s has lost data: restore it to another claim, and check it there",
-          volume.spec().name());
+          volume.displayName());
     }
   }
 

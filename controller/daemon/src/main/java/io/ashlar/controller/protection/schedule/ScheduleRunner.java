@@ -241,13 +241,13 @@ public final class ScheduleRunner {
       List<VolumeRecord> group = work.remove();
       try {
         if (!run.advance(group)) {
-          waiting.add(group.getFirst().spec().name() + ": its hooks are still running");
+          waiting.add(group.getFirst().displayName() + ": its hooks are still running");
         }
       } catch (RefusedException refused) {
         if (run.dissolve(group, refused, now)) {
           group.forEach(it -> work.add(List.of(it)));
         } else {
-          problems.add(group.getFirst().spec().name() + ": " + refused.getMessage());
+          problems.add(group.getFirst().displayName() + ": " + refused.getMessage());
           retry |= Movers.isTransient(refused);
         }
       }
@@ -371,7 +371,7 @@ public final class ScheduleRunner {
               .formatted(
                   group.stream()
                       .limit(3)
-                      .map(it -> it.spec().name())
+                      .map(it -> it.displayName())
                       .collect(Collectors.joining(", ", "", group.size() > 3 ? " and others" : "")),
                   refused.getMessage()));
       return true;
