@@ -234,11 +234,13 @@ test("restores one volume from the trash, and purges another", async ({ page }) 
   await submit(page, "Purge");
   await expect(page.getByRole("row", { name: "scratch" })).toBeHidden();
 
-  await button(page, "Restore").click();
+  const ledger = page.getByRole("row", { name: "ledger" });
+  await ledger.getByRole("button", { name: "Restore" }).click();
   await submit(page, "Restore");
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("ledger");
   await navigate(page, "Trash");
-  await expect(page.getByText("The trash is empty")).toBeVisible();
+  await expect(page.getByRole("table")).toBeVisible(); // with the volumes that earlier tests have deleted
+  await expect(ledger).toBeHidden();
 });
 
 test("adds, edits and removes a schedule", async ({ page }) => {

@@ -78,6 +78,9 @@ test("gives up a dead node", async ({ page }) => {
   await navigate(page, "Overview");
   await applyRemedy(page, "Drain node3");
   await confirm(page, "Drain");
+  // Only this node had the volume that the first test has put into the trash.
+  await applyRemedy(page, "Purge");
+  await confirm(page, "Purge", "cache");
   await applyRemedy(page, "Remove node3");
   await look(page, "remove-node");
   await confirm(page, "Remove node", "node3");

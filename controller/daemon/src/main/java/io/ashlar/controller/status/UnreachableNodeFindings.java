@@ -5,11 +5,12 @@ import io.ashlar.controller.state.Exclusion;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.status.Finding.Severity;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Names the next step in giving up an unreachable node: drain, detach, delete. Pure. */
+/** Names the next step in giving up an unreachable node: drain, detach, purge, delete. Pure. */
 final class UnreachableNodeFindings {
   private static final String CHECK =
       "Check the machine, its network and its node daemon. If it is gone for good:";
@@ -26,6 +27,16 @@ final class UnreachableNodeFindings {
     NodeId id = node.id();
     if (volumes.isEmpty()) {
       return finding(id, CHECK, Action.Verb.NODE_DELETE.with(id));
+    }
+    if (node.record().scheduling() == Scheduling.DRAINING
+        && volumes.stream().allMatch(it -> isTrashOnlyOn(id, it))) {
+      return finding(
+          id,
+          "It is drained, apart from volumes in the trash that no other node has. If it is gone for"
+              + " good:",
+          Action.Verb.TRASH_PURGE
+              .with(volumes.getFirst().id(), "--snapshots")
+              .warning("A purge deletes the volume and its snapshots for good."));
     }
     // An operation that holds a volume refuses the detach, and has its own finding.
     List<VolumeRecord> attached =
@@ -47,6 +58,12 @@ final class UnreachableNodeFindings {
         Action.Verb.VOLUME_DETACH
             .with(attached.getFirst().id(), "--node", id, "--force")
             .warning("This fences the node. If it still runs, its unsynced writes are lost."));
+  }
+
+  private static boolean isTrashOnlyOn(NodeId node, VolumeRecord volume) {
+    return volume.trashed()
+        && Exclusion.stagesOf(volume).isEmpty()
+        && volume.replicas().stream().filter(Member::inSync).allMatch(it -> it.node().equals(node));
   }
 
   /** The controller gives such a node up by itself. */

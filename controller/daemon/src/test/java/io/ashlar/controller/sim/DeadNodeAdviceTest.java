@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.status.FindingCode;
 import io.ashlar.model.VolumeId;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -52,6 +54,25 @@ final class DeadNodeAdviceTest {
 
     new Administrator(site, timeline).repair();
     assertThat(site.record(volume).usedBy(dead.id)).isFalse();
+  }
+
+  @Test
+  void theAdviceAfterTheDrainGivesUpTheTrashThatOnlyTheNodeHad() {
+    timeline.runUntilCalm();
+    VolumeId volume =
+        site.get(() -> site.client().create("cache", ModelSite.GIB, 0, "soft", Duration.ofDays(1)));
+    var _ = site.write(volume);
+    site.delete(volume);
+    ModelNode dead = site.world.truth(volume).replicas.getFirst().node;
+    timeline.note("dead_nodes", dead);
+    dead.stop();
+    site.call(() -> site.services().nodes().schedule(dead.id, Scheduling.DRAINING));
+    timeline.run(Duration.ofMinutes(1));
+
+    assertThat(advice()).isEqualTo("ashlar trash purge %s --snapshots".formatted(volume));
+    site.purge(volume);
+    timeline.run(Duration.ofMinutes(1));
+    assertThat(advice()).isEqualTo("ashlar node delete " + dead.id);
   }
 
   private String advice() {
