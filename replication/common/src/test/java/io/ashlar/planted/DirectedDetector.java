@@ -1,5 +1,6 @@
 package io.ashlar.planted;
 
+import io.ashlar.model.Invariants;
 import io.ashlar.planted.Detector.Detection;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -30,7 +31,7 @@ record DirectedDetector(String test) implements Detector {
     List<Failure> failures = listener.getSummary().getFailures();
     for (Failure failure : failures) {
       // Any other failure, such as a missing class, says nothing about the broken rule.
-      if (failure.getException() instanceof AssertionError
+      if (isAssertion(failure.getException())
           && failure.getTestIdentifier().getSource().orElse(null) instanceof MethodSource source) {
         Detector method = new DirectedDetector(className() + "#" + source.getMethodName());
         return Optional.of(new Detection(method, failure.getException()));
@@ -41,6 +42,15 @@ record DirectedDetector(String test) implements Detector {
       throw new IllegalStateException(test + " failed outside an assertion: " + cause, cause);
     }
     return Optional.empty();
+  }
+
+  /** Of the test, or of the product. */
+  private static boolean isAssertion(Throwable failure) {
+    StackTraceElement[] frames = failure.getStackTrace();
+    return failure instanceof AssertionError
+        || (frames.length > 0
+            && frames[0].getClassName().equals(Invariants.class.getName())
+            && frames[0].getMethodName().equals("check"));
   }
 
   @Override

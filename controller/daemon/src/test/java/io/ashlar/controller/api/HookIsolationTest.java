@@ -8,6 +8,7 @@ import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.csi.CsiRequests;
 import io.ashlar.controller.platform.orchestrator.BackupEnvironment;
 import io.ashlar.controller.platform.orchestrator.HookPods;
+import io.ashlar.controller.platform.orchestrator.HookPods.HookPod;
 import io.ashlar.model.VolumeId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,7 +84,9 @@ final class HookIsolationTest {
     await(() -> snapshots(swift) >= 3);
     await(
         () ->
-            api.get("/schedules/all").text("message").equals("slow: its hooks are still running"));
+            api.get("/schedules/all")
+                .text("message")
+                .equals("slow/data: its hooks are still running"));
     assertThat(snapshots(slow)).isZero();
 
     released.countDown();

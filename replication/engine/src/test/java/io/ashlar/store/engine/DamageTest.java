@@ -5,6 +5,7 @@ import static io.ashlar.block.BlockKind.DATA;
 import static io.ashlar.store.ReplicaStore.Result.OK;
 import static io.ashlar.store.format.Format.DATA_OFFSET;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.model.NodeId;
@@ -166,7 +167,7 @@ final class DamageTest {
       }
       one.crash();
       one.medium.flipBit(end - PAGE + 80, 0);
-      one.open();
+      assertThatCode(one::open).as("the start after %d events", events).doesNotThrowAnyException();
       there = one.replica("v").meta().unclean();
       assertThat(!there || StoreProbe.version(one.replica("v"), last) == last + 1).isTrue();
     }
