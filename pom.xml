@@ -38,11 +38,9 @@
     <!-- What the programs report. Packages set it to the chart's version. -->
     <ashlar.version>${project.version}</ashlar.version>
 
-    <grpc.version>1.85.1</grpc.version>
-    <!-- Older than the runtime, which supports its code. A newer one needs published executables for amd64 and arm64. -->
-    <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <netty.version>4.2.22.Final</netty.version>
     <guava.version>33.8.0-jre</guava.version>
     <commons-io.version>2.22.0</commons-io.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -53,56 +51,51 @@
     <lz4.version>1.17.1</lz4.version>
     <!-- The newest one that is all JNI: later ones take half a second of the data loop at first use. -->
     <zstd.version>1.5.7-16</zstd.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <azure-sdk.version>1.3.8</azure-sdk.version>
-    <!-- Later ones need a newer azure-core than the BOM's. -->
-    <azure-http.version>1.1.4</azure-http.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <azure-sdk.version>1.3.10</azure-sdk.version>
     <!-- Holds the embedded metadata store. Checks: cluster-stores, compatibility. -->
     <sqlite.version>3.55.0.0</sqlite.version>
     <!-- Writes the stored records. Check: compatibility. -->
-    <jackson.version>2.23.0</jackson.version>
-    <!-- Only an indirect dependency. This patch of its line fixes CVE-2026-83557 and CVE-2026-19032. -->
-    <jackson3.version>3.1.6</jackson3.version>
+    <jackson.version>2.23.1</jackson.version>
+    <!-- Only an indirect dependency, whose own choice has CVE-2026-83557 and CVE-2026-19032. -->
+    <jackson3.version>3.3.1</jackson3.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <!-- The newest one with a client on the JDK's HTTP, which keeps Vert.x 5 out of the image. -->
-    <kubernetes-client.version>7.8.0</kubernetes-client.version>
+    <!-- The newest one with all modules for Jackson 2. Version 8 uses Jackson 3, to which our JSON nodes are foreign. Check: no-values. -->
+    <kubernetes-client.version>7.9.0</kubernetes-client.version>
     <!-- Writes the certificates. Check: compatibility. -->
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- Serves the API. Checks: bad-input, web-ui. -->
     <javalin.version>7.3.0</javalin.version>
-    <jetty.version>12.1.15</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <!-- JUnit 5 is the project's choice; 6 exists. -->
     <junit.version>5.14.4</junit.version>
     <kafka.version>4.4.0</kafka.version>
-    <mockito.version>5.24.0</mockito.version>
-    <archunit.version>1.5.0</archunit.version>
+    <mockito.version>5.25.0</mockito.version>
+    <archunit.version>1.5.1</archunit.version>
     <!-- The newest one for Jackson 2. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
 
-    <error-prone.version>2.50.0</error-prone.version>
-    <!-- The newest one with an all-deps jar. -->
-    <google-java-format.version>1.37.0</google-java-format.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
-    <!-- The newest one that runs on Maven 3.8.7. -->
-    <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version>
-    <!-- 3.2.0 has select-jdk-toolchain and runs on Maven 3.8.7. -->
-    <toolchains-plugin.version>3.2.0</toolchains-plugin.version>
-    <compiler-plugin.version>3.14.1</compiler-plugin.version>
-    <surefire-plugin.version>3.5.6</surefire-plugin.version>
-    <exec-plugin.version>3.6.4</exec-plugin.version>
-    <dependency-plugin.version>3.9.0</dependency-plugin.version>
-    <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
+    <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
+    <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <surefire-plugin.version>3.7.0</surefire-plugin.version>
+    <exec-plugin.version>3.8.1</exec-plugin.version>
+    <dependency-plugin.version>3.11.0</dependency-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
-    <resources-plugin.version>3.4.0</resources-plugin.version>
+    <resources-plugin.version>3.5.0</resources-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
-    <deploy-plugin.version>3.1.4</deploy-plugin.version>
-    <site-plugin.version>3.21.0</site-plugin.version>
-    <install-plugin.version>3.1.4</install-plugin.version>
+    <deploy-plugin.version>3.2.0</deploy-plugin.version>
+    <site-plugin.version>3.22.0</site-plugin.version>
+    <install-plugin.version>3.2.0</install-plugin.version>
     <jacoco-plugin.version>0.8.16</jacoco-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
 
@@ -295,11 +288,6 @@
         <version>${azure-sdk.version}</version>
         <type>pom</type>
         <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.azure</groupId>
-        <artifactId>azure-core-http-jdk-httpclient</artifactId>
-        <version>${azure-http.version}</version>
       </dependency>
       <dependency>
         <groupId>io.etcd</groupId>
@@ -501,7 +489,7 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requirePluginVersions>
                   <phases>clean,install</phases>

@@ -1,5 +1,5 @@
 name: Toolchain
-description: The JDK, Go and Node.js, with the download caches. The scripts install everything else.
+description: The JDK, Go, Node.js and Python, with the download caches. The scripts install everything else.
 inputs:
   free-space:
     description: Removes unused SDKs. A runner is promised 14 GB, and the pools of the laptop check take 30 GiB.
@@ -13,9 +13,11 @@ runs:
     - uses: actions/setup-java@v5
       with: {distribution: temurin, java-version: "25"}
     - uses: actions/setup-go@v6
-      with: {go-version: "1.26", cache: false}
+      with: {go-version: "1.27", cache: false}
     - uses: actions/setup-node@v6
-      with: {node-version: "22"}
+      with: {node-version: "26"}
+    - uses: actions/setup-python@v6
+      with: {python-version-file: .python-version}
     - uses: actions/cache@v5
       with:
         path: |

@@ -1,6 +1,6 @@
 module ashlar.io/sanity-tests/csi-descriptor
 
-go 1.25.0
+go 1.27
 
 require (
 	github.com/container-storage-interface/spec v1.13.0

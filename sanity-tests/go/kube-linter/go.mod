@@ -1,6 +1,6 @@
 module ashlar.io/kube-linter
 
-go 1.26
+go 1.27
 
 require (
 	github.com/BurntSushi/toml v1.2.1 // indirect

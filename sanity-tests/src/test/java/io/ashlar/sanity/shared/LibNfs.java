@@ -33,6 +33,7 @@ public record LibNfs(List<String> command, String export, int port) {
             TIMEOUT_SECONDS,
             List.of(
                 "gcc",
+                "-std=gnu23",
                 "-O2",
                 "-Wall",
                 "-o",
