@@ -109,18 +109,16 @@ public final class MembershipMapping {
             .setRollbackUnstarted(membership.canCancelRollback());
     membership
         .rollbackProgress()
-        .ifPresent(
-            it ->
-                message
-                    .getRollbackProgressBuilder()
-                    .setCheckedExtents(it.checkedExtents())
-                    .setWritingEpoch(it.writingEpoch()));
+        .ifPresent(it ->
+            message
+                .getRollbackProgressBuilder()
+                .setCheckedExtents(it.checkedExtents())
+                .setWritingEpoch(it.writingEpoch()));
     membership.coordinator().ifPresent(ref -> message.setCoordinator(message(ref)));
     membership
         .attachment()
-        .ifPresent(
-            at ->
-                message.getAttachmentBuilder().setNodeId(at.node().value()).setBootId(at.bootId()));
+        .ifPresent(at ->
+            message.getAttachmentBuilder().setNodeId(at.node().value()).setBootId(at.bootId()));
     membership.durability().ifPresent(it -> message.setDurability(message(it)));
     membership.members().forEach(member -> message.addMembers(message(member)));
     for (MultiAttachment each : membership.multiAttachments()) {
@@ -181,12 +179,11 @@ public final class MembershipMapping {
 
   public static List<io.ashlar.control.v1.Snapshot> messages(List<Snapshot> snapshots) {
     return snapshots.stream()
-        .map(
-            each ->
-                io.ashlar.control.v1.Snapshot.newBuilder()
-                    .setNumber(each.number())
-                    .setVersion(each.version())
-                    .build())
+        .map(each ->
+            io.ashlar.control.v1.Snapshot.newBuilder()
+                .setNumber(each.number())
+                .setVersion(each.version())
+                .build())
         .toList();
   }
 

@@ -19,21 +19,19 @@ final class DescriptorListing {
     file.getMessageTypes().forEach(listing::message);
     file.getEnumTypes().forEach(listing::enumeration);
     file.getServices()
-        .forEach(
-            service -> {
-              listing.lines.add("service " + service.getFullName());
-              service.getMethods().forEach(listing::method);
-            });
+        .forEach(service -> {
+          listing.lines.add("service " + service.getFullName());
+          service.getMethods().forEach(listing::method);
+        });
     file.getExtensions()
-        .forEach(
-            extension ->
-                listing.lines.add(
-                    "extension %s %d %s of %s"
-                        .formatted(
-                            extension.getFullName(),
-                            extension.getNumber(),
-                            typeOf(extension),
-                            extension.getContainingType().getFullName())));
+        .forEach(extension ->
+            listing.lines.add(
+                "extension %s %d %s of %s"
+                    .formatted(
+                        extension.getFullName(),
+                        extension.getNumber(),
+                        typeOf(extension),
+                        extension.getContainingType().getFullName())));
     return listing.lines;
   }
 
@@ -75,11 +73,10 @@ final class DescriptorListing {
     lines.add("enum " + enumeration.getFullName());
     enumeration
         .getValues()
-        .forEach(
-            value ->
-                lines.add(
-                    "value %s.%s %d"
-                        .formatted(enumeration.getFullName(), value.getName(), value.getNumber())));
+        .forEach(value ->
+            lines.add(
+                "value %s.%s %d"
+                    .formatted(enumeration.getFullName(), value.getName(), value.getNumber())));
   }
 
   private void method(MethodDescriptor method) {

@@ -48,12 +48,11 @@ record ControlPlaneSetup(NodeConfig config, StateDir stateDir) {
   /** With TLS, accepts only controllers. */
   NettyServerBuilder agentServer(EventLoopGroup agentLoops, Optional<Tls> tls) {
     InetSocketAddress address = config.agentListen().address();
-    return tls.map(
-            each ->
-                GuardedServers.on(address, agentLoops, each, ClientAuth.REQUIRE)
-                    .intercept(
-                        new PeerCheck(
-                            (service, peer) -> peer.equals(Optional.of(TlsNames.CONTROLLER)))))
+    return tls.map(each ->
+            GuardedServers.on(address, agentLoops, each, ClientAuth.REQUIRE)
+                .intercept(
+                    new PeerCheck(
+                        (service, peer) -> peer.equals(Optional.of(TlsNames.CONTROLLER)))))
         .orElseGet(() -> GuardedServers.on(address, agentLoops));
   }
 

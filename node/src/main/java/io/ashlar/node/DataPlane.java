@@ -61,10 +61,8 @@ final class DataPlane implements AutoCloseable {
     this.volumeLoops = node.loops.volumes().map(it -> volumeLoop(it, ports));
     this.coordinators = volumeLoops.map(VolumeLoop::coordinators);
     this.gate =
-        cluster.tls.map(
-            _ ->
-                new PeerGate(
-                    node.stateDir.path().resolve("peers"), this::replicas, controller::peers));
+        cluster.tls.map(_ ->
+            new PeerGate(node.stateDir.path().resolve("peers"), this::replicas, controller::peers));
   }
 
   /**

@@ -173,10 +173,9 @@ final class PoolsTest {
     }
 
     ListReplicasReply inventory(long since) {
-      return call(
-          reply ->
-              agent.listReplicas(
-                  ListReplicasRequest.newBuilder().setChangedSince(since).build(), reply));
+      return call(reply ->
+          agent.listReplicas(
+              ListReplicasRequest.newBuilder().setChangedSince(since).build(), reply));
     }
 
     List<String> replicas() {
@@ -293,9 +292,8 @@ final class PoolsTest {
       life.create("default", 1);
       RunningPool pool = life.pools.all().getFirst();
       Method fail = LogStore.class.getDeclaredMethod("fail", String.class);
-      pool.await(
-          () ->
-              ReflectionSupport.invokeMethod(fail, pool.disks().pool().stores().getFirst(), "EIO"));
+      pool.await(() ->
+          ReflectionSupport.invokeMethod(fail, pool.disks().pool().stores().getFirst(), "EIO"));
 
       for (int attempt = 0; attempt < 2; attempt++) {
         assertThatThrownBy(() -> life.delete(1)).hasMessageContaining("failed");

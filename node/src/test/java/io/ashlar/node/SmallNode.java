@@ -103,13 +103,12 @@ public final class SmallNode implements AutoCloseable {
 
   @Override
   public void close() {
-    onLoop(
-        () -> {
-          coordinators.all().forEach(each -> each.abandon("the end"));
-          replicas.stop();
-          disks.stop();
-          return null;
-        });
+    onLoop(() -> {
+      coordinators.all().forEach(each -> each.abandon("the end"));
+      replicas.stop();
+      disks.stop();
+      return null;
+    });
     disks.close();
     loop.close();
   }

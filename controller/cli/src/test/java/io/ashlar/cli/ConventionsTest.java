@@ -107,12 +107,11 @@ final class ConventionsTest {
   @Test
   void everyKindCanBeJoinedToAName() {
     assertThat(leaves(ROOT).filter(it -> it.name().matches("get|delete")))
-        .allSatisfy(
-            it -> {
-              List<String> words = List.of(it.name(), it.parent().name() + "/x");
-              Invocation typed = Invocation.of(Main.commandLine(Invocation.mayName(words)), words);
-              assertThat(String.join(" ", typed.words())).isEqualTo(path(it) + " x");
-            });
+        .allSatisfy(it -> {
+          List<String> words = List.of(it.name(), it.parent().name() + "/x");
+          Invocation typed = Invocation.of(Main.commandLine(Invocation.mayName(words)), words);
+          assertThat(String.join(" ", typed.words())).isEqualTo(path(it) + " x");
+        });
   }
 
   @Test

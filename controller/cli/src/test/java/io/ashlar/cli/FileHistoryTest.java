@@ -142,10 +142,9 @@ final class FileHistoryTest {
 
   private static String snapshots(int... numbers) {
     return IntStream.of(numbers)
-        .mapToObj(
-            it ->
-                "{'id':'id%1$d','name':'p%1$d','time':'t%1$d','kind':'snapshot','volume':'vol-a','state':'ready'}"
-                    .formatted(it))
+        .mapToObj(it ->
+            "{'id':'id%1$d','name':'p%1$d','time':'t%1$d','kind':'snapshot','volume':'vol-a','state':'ready'}"
+                .formatted(it))
         .collect(Collectors.joining(",", "200 {'points':[", "]}"));
   }
 

@@ -111,12 +111,11 @@ final class ManualCommandsTest {
     return BLOCK
         .matcher(page.replace("\\\n", " "))
         .results()
-        .flatMap(
-            block ->
-                block
-                    .group(2)
-                    .lines()
-                    .filter(it -> block.group(1).equals("sh") || it.strip().startsWith("$ ")))
+        .flatMap(block ->
+            block
+                .group(2)
+                .lines()
+                .filter(it -> block.group(1).equals("sh") || it.strip().startsWith("$ ")))
         .flatMap(it -> EXAMPLE.matcher(it).results())
         .map(it -> it.group(1))
         .toList();

@@ -45,10 +45,9 @@ final class SyntaxTest {
           .isEqualTo(Invocation.of(ROOT, words(line)).command().getUsageMessage());
     }
     assertThat(all(new CommandLine(Main.class)).filter(it -> !it.getSubcommands().isEmpty()))
-        .allSatisfy(
-            it ->
-                assertThat(it.getCommandSpec().optionsMap())
-                    .containsOnlyKeys("-h", "--help", "-V", "--version"));
+        .allSatisfy(it ->
+            assertThat(it.getCommandSpec().optionsMap())
+                .containsOnlyKeys("-h", "--help", "-V", "--version"));
   }
 
   /** Only parses, so that a line that is valid after all reaches no controller. */
@@ -167,10 +166,8 @@ final class SyntaxTest {
     assertThat(out.toString())
         .contains("--from-snapshot", "unix:///var/lib/ashlar/controller/api.sock");
     assertThat(all(ROOT).filter(it -> !it.getCommandSpec().usageMessage().hidden()))
-        .allSatisfy(
-            it ->
-                assertThat(it.getUsageMessage())
-                    .doesNotContainPattern("<[a-zA-Z]+>|(unix|https):\\n"));
+        .allSatisfy(it ->
+            assertThat(it.getUsageMessage()).doesNotContainPattern("<[a-zA-Z]+>|(unix|https):\\n"));
   }
 
   @ParameterizedTest

@@ -209,10 +209,9 @@ final class ControlPlane {
     status.include(() -> StartFindings.ofRefusals(clusterIds));
     status.include(integrations::findings);
     backend.orchestrator().ifPresent(this::reportWaitingPods);
-    claims.ifPresent(
-        it ->
-            status.includeForTenants(
-                new DeletedClaimFindings(cluster, it, services.histories(), trash)::of));
+    claims.ifPresent(it ->
+        status.includeForTenants(
+            new DeletedClaimFindings(cluster, it, services.histories(), trash)::of));
     reportDependencies();
     reportLogTails();
     reportStalls(claims);
@@ -329,10 +328,9 @@ final class ControlPlane {
         && controllers.get().size() > 1
         && nodes.mostAreUnreachable()
         && nodes.all().stream()
-            .anyMatch(
-                it ->
-                    !it.reachable()
-                        && nodes.machine(it.id()).filter(machine -> machine.ready()).isPresent());
+            .anyMatch(it ->
+                !it.reachable()
+                    && nodes.machine(it.id()).filter(machine -> machine.ready()).isPresent());
   }
 
   private Cluster cluster(StoreClock storeClock, NodeDirectory nodes, NodeAgents agents) {
@@ -406,19 +404,18 @@ final class ControlPlane {
     // Each term has new reconcilers: what they remember is outdated once another controller has
     // led.
     LeaderRole role =
-        new LeaderRole(
-            () ->
-                new LeaderTerm(
+        new LeaderRole(() ->
+            new LeaderTerm(
+                cluster,
+                new VolumeReconciler(
                     cluster,
-                    new VolumeReconciler(
-                        cluster,
-                        new Events(Optional.of(tasks.eventLog())),
-                        platform,
-                        config.times().repairDelay(),
-                        config.times().replaceGrace()),
-                    new Fencer(cluster, platform, metrics),
-                    tasks,
-                    metrics::showVolumes));
+                    new Events(Optional.of(tasks.eventLog())),
+                    platform,
+                    config.times().repairDelay(),
+                    config.times().replaceGrace()),
+                new Fencer(cluster, platform, metrics),
+                tasks,
+                metrics::showVolumes));
     metrics.showLeadership(role::leads);
     cluster.nodes().onReturn(_ -> role.sweepSoon());
     return role;

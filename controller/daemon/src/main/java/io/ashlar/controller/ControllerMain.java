@@ -60,11 +60,10 @@ public final class ControllerMain {
         .addShutdownHook(
             Thread.ofPlatform()
                 .name("shutdown")
-                .unstarted(
-                    () -> {
-                      controller.close();
-                      ended.countDown();
-                    }));
+                .unstarted(() -> {
+                  controller.close();
+                  ended.countDown();
+                }));
     ended.await();
   }
 }

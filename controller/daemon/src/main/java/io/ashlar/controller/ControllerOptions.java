@@ -378,12 +378,9 @@ final class ControllerOptions {
           new BackendConfig.Etcd(
               etcdEndpoints,
               Optional.ofNullable(etcdTlsDir)
-                  .map(
-                      dir ->
-                          new EtcdClients.Identity(
-                              dir.resolve("ca.crt"),
-                              dir.resolve("tls.crt"),
-                              dir.resolve("tls.key"))),
+                  .map(dir ->
+                      new EtcdClients.Identity(
+                          dir.resolve("ca.crt"), dir.resolve("tls.crt"), dir.resolve("tls.key"))),
               name,
               !plainText);
       case "kubernetes" ->

@@ -56,12 +56,11 @@ final class IntegrationTasks implements AutoCloseable {
     BooleanSupplier mayDelete = () -> config.automation().podFailover() && leads.getAsBoolean();
     placement.ifPresent(it -> maintain(it, mayDelete));
     spread = backend.controllerSpread(cluster.platform());
-    spread.ifPresent(
-        it ->
-            periodic.every(
-                ControllerSpread.INTERVAL,
-                "controller-spread",
-                () -> it.step(mayDelete.getAsBoolean())));
+    spread.ifPresent(it ->
+        periodic.every(
+            ControllerSpread.INTERVAL,
+            "controller-spread",
+            () -> it.step(mayDelete.getAsBoolean())));
     placement.ifPresent(it -> it.server().guardDaemons(node -> hasStalledDisk(cluster, node)));
     Optional<ClusterKeyStore> keyStore =
         wanted.clusterKeySecret().flatMap(backend::clusterKeyStore);
@@ -71,24 +70,23 @@ final class IntegrationTasks implements AutoCloseable {
             keyStore.map(
                 store -> new ClusterKey(store, cluster.volumes(), catalog::clusterKeyDependent)));
     keyCopies =
-        keyStore.map(
-            store ->
-                new KeyCopies(
-                    wanted.clusterKeySecret().orElseThrow(),
-                    store::read,
-                    () ->
-                        Stream.concat(
-                            cluster.volumes().cached().values().stream()
-                                .flatMap(it -> it.key().stream()),
-                            catalog.wrappedKeys()),
-                    () ->
-                        Stream.concat(
-                            cluster.volumes().cached().values().stream()
-                                .filter(VolumeRecord::exists)
-                                .flatMap(it -> it.key().stream()),
-                            catalog.targetKeys()),
-                    backend.store(),
-                    cluster.volumes()::allowsLevel));
+        keyStore.map(store ->
+            new KeyCopies(
+                wanted.clusterKeySecret().orElseThrow(),
+                store::read,
+                () ->
+                    Stream.concat(
+                        cluster.volumes().cached().values().stream()
+                            .flatMap(it -> it.key().stream()),
+                        catalog.wrappedKeys()),
+                () ->
+                    Stream.concat(
+                        cluster.volumes().cached().values().stream()
+                            .filter(VolumeRecord::exists)
+                            .flatMap(it -> it.key().stream()),
+                        catalog.targetKeys()),
+                backend.store(),
+                cluster.volumes()::allowsLevel));
     keyCopies.ifPresent(it -> periodic.every(OFTEN, "key-copies", it::refresh));
     keys.cluster()
         .ifPresent(key -> periodic.every(Duration.ofMinutes(1), "cluster-key", key::ensureExists));
@@ -110,15 +108,14 @@ final class IntegrationTasks implements AutoCloseable {
 
   /** A webhook that cannot be configured does not hold a rotation up; the periodic task retries. */
   void use(Authorities authorities) {
-    placement.ifPresent(
-        pods -> {
-          pods.use(authorities);
-          try {
-            pods.publishAuthority();
-          } catch (RuntimeException failed) {
-            log.warn("the webhook's authority is not published yet: {}", failed.toString());
-          }
-        });
+    placement.ifPresent(pods -> {
+      pods.use(authorities);
+      try {
+        pods.publishAuthority();
+      } catch (RuntimeException failed) {
+        log.warn("the webhook's authority is not published yet: {}", failed.toString());
+      }
+    });
   }
 
   List<Finding> findings() {

@@ -152,10 +152,9 @@ final class KubernetesBackend implements Backend {
   @Override
   public Optional<PodPlacement> placePods(
       PodPlacement.Options options, ReplicaLocations locations) {
-    return trust.map(
-        it ->
-            orchestrator.startWebhooks(
-                client, config.namespace(), it.read().signer(), options, locations::of));
+    return trust.map(it ->
+        orchestrator.startWebhooks(
+            client, config.namespace(), it.read().signer(), options, locations::of));
   }
 
   @Override

@@ -149,12 +149,9 @@ final class PeriodicTasks {
     term.every(TICK, "node-starts", new StartReconciler(cluster, events)::step);
     leadRewindsAndRepairs(term);
     claimObjects.ifPresent(it -> leadReplacements(term, it));
-    claimObjects.ifPresent(
-        it ->
-            term.every(
-                TICK.multipliedBy(10),
-                "branch-expiry",
-                new BranchExpiry(cluster, it, events)::step));
+    claimObjects.ifPresent(it ->
+        term.every(
+            TICK.multipliedBy(10), "branch-expiry", new BranchExpiry(cluster, it, events)::step));
     leadShares(term);
     orchestrator.ifPresent(it -> lead(term, it));
   }
@@ -224,23 +221,18 @@ final class PeriodicTasks {
     ports
         .machines()
         .poolClaims()
-        .ifPresent(
-            claims -> {
-              term.every(
-                  TICK,
-                  "pool-claims",
-                  new ClaimAssigner(cluster.nodes(), claims, events, clock)::step);
-              term.every(
-                  TICK, "pool-claim-release", new ClaimReleaser(cluster.nodes(), claims)::step);
-            });
+        .ifPresent(claims -> {
+          term.every(
+              TICK, "pool-claims", new ClaimAssigner(cluster.nodes(), claims, events, clock)::step);
+          term.every(TICK, "pool-claim-release", new ClaimReleaser(cluster.nodes(), claims)::step);
+        });
     term.onClose(() -> cluster.nodes().setDrains(Drains.NONE));
     ports
         .guards()
-        .ifPresent(
-            guards ->
-                term.every(
-                    TICK,
-                    "drain-protection",
-                    new DrainProtection(cluster, ports.machines(), guards, events, clock)::step));
+        .ifPresent(guards ->
+            term.every(
+                TICK,
+                "drain-protection",
+                new DrainProtection(cluster, ports.machines(), guards, events, clock)::step));
   }
 }

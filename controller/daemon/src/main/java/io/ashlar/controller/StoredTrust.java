@@ -59,11 +59,10 @@ record StoredTrust(
     private Versioned<StoredTrust> stored() {
       return records
           .get(KEY)
-          .orElseThrow(
-              () ->
-                  new RefusedException(
-                      RefusedException.Kind.UNREACHABLE,
-                      "the record of the cluster's authority is gone"));
+          .orElseThrow(() ->
+              new RefusedException(
+                  RefusedException.Kind.UNREACHABLE,
+                  "the record of the cluster's authority is gone"));
     }
 
     @Override

@@ -41,11 +41,10 @@ final class TrustTasks implements AutoCloseable {
   TrustService attach(ControlPlane plane, ControllerReports reports) {
     TrustService service = new TrustService(trust, plane.cluster, reports::behind);
     reports.reportTrust(trust::appliedGeneration);
-    plane.nodesService.onHeartbeat(
-        (heartbeat, reply) -> {
-          plane.observeHeartbeat(heartbeat);
-          service.heartbeat(heartbeat, reply);
-        });
+    plane.nodesService.onHeartbeat((heartbeat, reply) -> {
+      plane.observeHeartbeat(heartbeat);
+      service.heartbeat(heartbeat, reply);
+    });
     plane.cluster.nodes().beforeDeletion(node -> service.revoke(node, false));
     trust.onChange(plane.integrations::use);
     if (trust.authorities().generation() > 0) {

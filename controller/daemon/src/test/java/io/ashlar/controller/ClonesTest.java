@@ -185,15 +185,14 @@ final class ClonesTest {
   void aSnapshotOfItWaitsUntilItHasEverything() {
     id = create(clone("copy")).getVolumeId();
 
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .csi(Duration.ofMillis(900))
-                    .createSnapshot(
-                        CreateSnapshotRequest.newBuilder()
-                            .setSourceVolumeId(id)
-                            .setName("one")
-                            .build()))
+    assertThatThrownBy(() ->
+            cluster
+                .csi(Duration.ofMillis(900))
+                .createSnapshot(
+                    CreateSnapshotRequest.newBuilder()
+                        .setSourceVolumeId(id)
+                        .setName("one")
+                        .build()))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("still being filled");
     cluster.nodes().forEach(FakeNode::takenOver);
@@ -224,12 +223,11 @@ final class ClonesTest {
             .getVolumeId();
 
     assertThatThrownBy(() -> create(clone("keyless"))).hasMessageContaining("UNAUTHENTICATED");
-    assertThatThrownBy(
-            () ->
-                create(
-                    clone("plain")
-                        .putParameters("ashlar.io/encryption", "false")
-                        .putSecrets("encryption-key", key)))
+    assertThatThrownBy(() ->
+            create(
+                clone("plain")
+                    .putParameters("ashlar.io/encryption", "false")
+                    .putSecrets("encryption-key", key)))
         .hasMessageContaining("the source is encrypted");
     String copy = create(clone("copy").putSecrets("encryption-key", key)).getVolumeId();
     assertThat(
@@ -270,26 +268,24 @@ final class ClonesTest {
       }
       case SNAPSHOT_DELETED -> drop(snapshot);
       case SNAPSHOT_OF_CLONE ->
-          assertThatThrownBy(
-                  () ->
-                      cluster
-                          .csi(Duration.ofMillis(900))
-                          .createSnapshot(
-                              CreateSnapshotRequest.newBuilder()
-                                  .setSourceVolumeId(copy)
-                                  .setName("two")
-                                  .build()))
+          assertThatThrownBy(() ->
+                  cluster
+                      .csi(Duration.ofMillis(900))
+                      .createSnapshot(
+                          CreateSnapshotRequest.newBuilder()
+                              .setSourceVolumeId(copy)
+                              .setName("two")
+                              .build()))
               .isInstanceOf(StatusRuntimeException.class);
       case GROUP_SNAPSHOT_OF_CLONE ->
-          assertThatThrownBy(
-                  () ->
-                      cluster
-                          .groups()
-                          .createVolumeGroupSnapshot(
-                              CreateVolumeGroupSnapshotRequest.newBuilder()
-                                  .setName("group")
-                                  .addSourceVolumeIds(copy)
-                                  .build()))
+          assertThatThrownBy(() ->
+                  cluster
+                      .groups()
+                      .createVolumeGroupSnapshot(
+                          CreateVolumeGroupSnapshotRequest.newBuilder()
+                              .setName("group")
+                              .addSourceVolumeIds(copy)
+                              .build()))
               .hasMessageContaining("still copying");
       case NODE_LOST -> cluster.node(1).cut(true);
       case NODE_RESTARTED -> cluster.node(1).deferred().clear();

@@ -108,11 +108,10 @@ final class FailoverTest {
     List<Boolean> attachedAtSync = new CopyOnWriteArrayList<>();
     cluster
         .node(1)
-        .onSync(
-            () -> {
-              attachedAtSync.add(view().getMembership().hasAttachment());
-              throw new IllegalStateException("the volume is stalled");
-            });
+        .onSync(() -> {
+          attachedAtSync.add(view().getMembership().hasAttachment());
+          throw new IllegalStateException("the volume is stalled");
+        });
 
     cluster.csi().controllerUnpublishVolume(unpublish(id, "node-2"));
     assertThat(attachedAtSync).isEmpty();
@@ -185,13 +184,12 @@ final class FailoverTest {
     assertThat(now.getEpoch()).isGreaterThan(open.getMembership().getEpoch());
     assertThat(cluster.nodes().stream().flatMap(node -> node.replicas().values().stream()))
         .anyMatch(replica -> replica.getPromisedEpoch() == now.getEpoch());
-    assertThatThrownBy(
-            () ->
-                swap(
-                    cluster.node(1),
-                    caller(cluster.node(1), 5),
-                    view().getRevision(),
-                    open.getMembership()))
+    assertThatThrownBy(() ->
+            swap(
+                cluster.node(1),
+                caller(cluster.node(1), 5),
+                view().getRevision(),
+                open.getMembership()))
         .hasMessageStartingWith("FAILED_PRECONDITION");
   }
 
@@ -219,11 +217,8 @@ final class FailoverTest {
     openOn(cluster.node(1), 5);
     cluster.nodes().forEach(node -> node.cut(true));
 
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .csi(Duration.ofMillis(2500))
-                    .controllerUnpublishVolume(unpublish(id, "node-1")))
+    assertThatThrownBy(() ->
+            cluster.csi(Duration.ofMillis(2500)).controllerUnpublishVolume(unpublish(id, "node-1")))
         .hasMessageContaining("UNAVAILABLE")
         .hasMessageContaining("no in-sync member");
     cluster.nodes().forEach(node -> node.cut(false));
@@ -239,11 +234,8 @@ final class FailoverTest {
     cluster.csi().controllerPublishVolume(publish(id, "node-1"));
     openOn(cluster.node(1), 5);
     cluster.nodes().forEach(node -> node.fencePendingMillis(1500));
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .csi(Duration.ofMillis(500))
-                    .controllerUnpublishVolume(unpublish(id, "node-1")))
+    assertThatThrownBy(() ->
+            cluster.csi(Duration.ofMillis(500)).controllerUnpublishVolume(unpublish(id, "node-1")))
         .isNotNull();
     cluster.stopController();
     cluster.startController();
@@ -261,15 +253,13 @@ final class FailoverTest {
     openOn(cluster.node(1), 5);
     cluster
         .nodes()
-        .forEach(
-            node ->
-                node.replicas()
-                    .replaceAll((replica, info) -> info.toBuilder().setPromisedEpoch(40).build()));
+        .forEach(node ->
+            node.replicas()
+                .replaceAll((replica, info) -> info.toBuilder().setPromisedEpoch(40).build()));
 
-    await(
-        () ->
-            catchThrowable(() -> cluster.csi().controllerUnpublishVolume(unpublish(id, "node-1")))
-                == null);
+    await(() ->
+        catchThrowable(() -> cluster.csi().controllerUnpublishVolume(unpublish(id, "node-1")))
+            == null);
 
     assertThat(view().getMembership().getEpoch()).isGreaterThan(40);
     assertThat(view().getRevision() >> 48).as("the era").isEqualTo(1);
@@ -282,22 +272,20 @@ final class FailoverTest {
     cluster.stopController();
     cluster
         .node(3)
-        .hook(
-            call -> {
-              if (call.equals("list")) {
-                throw io.grpc.Status.UNAVAILABLE.asRuntimeException();
-              }
-            });
+        .hook(call -> {
+          if (call.equals("list")) {
+            throw io.grpc.Status.UNAVAILABLE.asRuntimeException();
+          }
+        });
     cluster.startController();
     await(() -> catchThrowable(this::view) == null);
     CompareAndSetRequest opening = opening(cluster.node(1), 5);
 
     // The refusal names another node until that one has reported.
-    await(
-        () ->
-            catchThrowable(() -> cluster.node(1).volumes().compareAndSet(opening))
-                .getMessage()
-                .contains("waiting for the replicas of node node-3"));
+    await(() ->
+        catchThrowable(() -> cluster.node(1).volumes().compareAndSet(opening))
+            .getMessage()
+            .contains("waiting for the replicas of node node-3"));
     cluster.node(3).hook(_ -> {});
     openOn(cluster.node(1), 5);
   }
@@ -315,16 +303,15 @@ final class FailoverTest {
             open.getMembership());
     assertThat(late.getSwapped()).isFalse();
     assertThat(late.getVolume().getRevision()).isEqualTo(open.getRevision());
-    assertThatThrownBy(
-            () ->
-                swap(
-                    cluster.node(2),
-                    caller(cluster.node(2), 6),
-                    open.getRevision(),
-                    open.getMembership().toBuilder()
-                        .setCoordinator(caller(cluster.node(2), 6))
-                        .setEpoch(open.getMembership().getEpoch() + 1)
-                        .build()))
+    assertThatThrownBy(() ->
+            swap(
+                cluster.node(2),
+                caller(cluster.node(2), 6),
+                open.getRevision(),
+                open.getMembership().toBuilder()
+                    .setCoordinator(caller(cluster.node(2), 6))
+                    .setEpoch(open.getMembership().getEpoch() + 1)
+                    .build()))
         .hasMessageContaining("FAILED_PRECONDITION")
         .hasMessageContaining("attached to node-1");
   }
@@ -339,12 +326,8 @@ final class FailoverTest {
             .setState(FormatState.FORMATTING)
             .setGeneration(1)
             .build();
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .node(1)
-                    .volumes()
-                    .recordFormat(formatting.toBuilder().setGeneration(2).build()))
+    assertThatThrownBy(() ->
+            cluster.node(1).volumes().recordFormat(formatting.toBuilder().setGeneration(2).build()))
         .hasMessageContaining("FAILED_PRECONDITION");
     assertThat(cluster.node(1).volumes().recordFormat(formatting).getFormat())
         .isEqualTo(FormatState.FORMATTING);

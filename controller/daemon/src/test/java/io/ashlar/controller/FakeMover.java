@@ -147,13 +147,12 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
     }
     manifests
         .values()
-        .forEach(
-            it ->
-                observer.onNext(
-                    ManifestRef.newBuilder()
-                        .setVolumeId(it.volume().id())
-                        .setBackupId(it.id())
-                        .build()));
+        .forEach(it ->
+            observer.onNext(
+                ManifestRef.newBuilder()
+                    .setVolumeId(it.volume().id())
+                    .setBackupId(it.id())
+                    .build()));
     observer.onCompleted();
   }
 

@@ -120,11 +120,10 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .executor(Executors.newVirtualThreadPerTaskExecutor())
             .sslContext(
-                tls.map(
-                        it ->
-                            Tls.built(
-                                GrpcSslContexts.configure(
-                                    it.server(ClientAuth.REQUIRE), Tls.provider())))
+                tls.map(it ->
+                        Tls.built(
+                            GrpcSslContexts.configure(
+                                it.server(ClientAuth.REQUIRE), Tls.provider())))
                     .orElse(null))
             .addService(this)
             .addService(mover)
@@ -387,11 +386,10 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
         "resize",
         observer,
         () -> {
-          replicas.replaceAll(
-              (replica, info) ->
-                  info.getVolumeId().equals(request.getVolumeId())
-                      ? info.toBuilder().setSizeBytes(request.getSizeBytes()).build()
-                      : info);
+          replicas.replaceAll((replica, info) ->
+              info.getVolumeId().equals(request.getVolumeId())
+                  ? info.toBuilder().setSizeBytes(request.getSizeBytes()).build()
+                  : info);
           return ResizeReply.getDefaultInstance();
         });
   }

@@ -120,13 +120,12 @@ final class GroupSnapshotsTest {
     cluster.node(1).holding(false);
     cluster
         .node(1)
-        .hook(
-            call -> {
-              assertThat(listed()).as("nobody sees one that is not certain").isZero();
-              if (call.equals("release") && releases.incrementAndGet() == 4) {
-                cluster.node(1).holding(true);
-              }
-            });
+        .hook(call -> {
+          assertThat(listed()).as("nobody sees one that is not certain").isZero();
+          if (call.equals("release") && releases.incrementAndGet() == 4) {
+            cluster.node(1).holding(true);
+          }
+        });
     VolumeGroupSnapshot group = take("g", first, second);
 
     assertThat(releases.get()).isGreaterThanOrEqualTo(4);
@@ -143,13 +142,12 @@ final class GroupSnapshotsTest {
     CompletableFuture<VolumeGroupSnapshot> again = new CompletableFuture<>();
     cluster
         .node(1)
-        .hook(
-            call -> {
-              if (call.equals("release") && asked.compareAndSet(false, true)) {
-                // On another thread, so that it outlives a release request that times out.
-                var _ = again.completeAsync(this::takeWithRetries).join();
-              }
-            });
+        .hook(call -> {
+          if (call.equals("release") && asked.compareAndSet(false, true)) {
+            // On another thread, so that it outlives a release request that times out.
+            var _ = again.completeAsync(this::takeWithRetries).join();
+          }
+        });
 
     assertThat(takeWithRetries()).isEqualTo(again.orTimeout(1, TimeUnit.MINUTES).join());
     assertThat(listed()).isEqualTo(2);
@@ -204,14 +202,12 @@ final class GroupSnapshotsTest {
     long busyUntil = System.nanoTime() + Duration.ofSeconds(2).toNanos();
     cluster
         .nodes()
-        .forEach(
-            node ->
-                node.hook(
-                    call -> {
-                      if (call.equals("open") && System.nanoTime() < busyUntil) {
-                        throw Status.UNAVAILABLE.asRuntimeException();
-                      }
-                    }));
+        .forEach(node ->
+            node.hook(call -> {
+              if (call.equals("open") && System.nanoTime() < busyUntil) {
+                throw Status.UNAVAILABLE.asRuntimeException();
+              }
+            }));
     int repeated = 0;
     while (listed() == 0) {
       try {
@@ -255,11 +251,8 @@ final class GroupSnapshotsTest {
             .addAllSnapshotIds(snapshots)
             .build();
     assertThat(cluster.groups().getVolumeGroupSnapshot(get).getGroupSnapshot()).isEqualTo(group);
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .groups()
-                    .getVolumeGroupSnapshot(get.toBuilder().addSnapshotIds("x").build()))
+    assertThatThrownBy(() ->
+            cluster.groups().getVolumeGroupSnapshot(get.toBuilder().addSnapshotIds("x").build()))
         .hasMessageContaining("INVALID_ARGUMENT");
     DeleteVolumeGroupSnapshotRequest delete =
         DeleteVolumeGroupSnapshotRequest.newBuilder()

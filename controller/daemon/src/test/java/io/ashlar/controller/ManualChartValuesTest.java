@@ -34,12 +34,11 @@ final class ManualChartValuesTest {
     String expected =
         SECTION
             .matcher(Files.readString(PAGE))
-            .replaceAll(
-                it ->
-                    Matcher.quoteReplacement(
-                        it.group(1)
-                            + "| Value | Default | Meaning |\n|---|---|---|\n"
-                            + tables.remove(it.group(2))));
+            .replaceAll(it ->
+                Matcher.quoteReplacement(
+                    it.group(1)
+                        + "| Value | Default | Meaning |\n|---|---|---|\n"
+                        + tables.remove(it.group(2))));
     assertThat(tables).as("sections that the page lacks").isEmpty();
     if (Boolean.getBoolean("ashlar.updateDocs")) {
       Files.writeString(PAGE, expected);

@@ -84,16 +84,15 @@ final class ManualManifestsTest {
     List<String> problems = new ArrayList<>();
     document
         .path("parameters")
-        .forEachEntry(
-            (key, value) -> {
-              if (VolumeParameter.hasPrefix(key)
-                  && !(value.isTextual()
-                      && VolumeParameter.find(key)
-                          .flatMap(it -> it.type().canonical(value.asText()))
-                          .isPresent())) {
-                problems.add("invalid parameter " + key + ": " + value);
-              }
-            });
+        .forEachEntry((key, value) -> {
+          if (VolumeParameter.hasPrefix(key)
+              && !(value.isTextual()
+                  && VolumeParameter.find(key)
+                      .flatMap(it -> it.type().canonical(value.asText()))
+                      .isPresent())) {
+            problems.add("invalid parameter " + key + ": " + value);
+          }
+        });
     if (group.isEmpty()) {
       problems.addAll(ofChartValues(document));
     } else if (group.equals("ashlar.io")) {

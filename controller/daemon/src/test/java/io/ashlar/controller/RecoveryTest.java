@@ -65,13 +65,12 @@ final class RecoveryTest {
     FakeNode.Hook refusal = refuse(call, Status.INTERNAL.withDescription("not now"));
     cluster
         .node(3)
-        .hook(
-            made -> {
-              if (made.equals(call)) {
-                asked.set(true);
-              }
-              refusal.before(made);
-            });
+        .hook(made -> {
+          if (made.equals(call)) {
+            asked.set(true);
+          }
+          refusal.before(made);
+        });
     // On a busy machine the caller may give up before any node is asked.
     for (int tries = 0; tries < 20 && !asked.get(); tries++) {
       assertThatThrownBy(operation::run).isInstanceOf(StatusRuntimeException.class);
@@ -111,11 +110,10 @@ final class RecoveryTest {
         "resize",
         () -> cluster.csi(Duration.ofMillis(700)).controllerExpandVolume(expand(id, 128 * MIB)));
 
-    await(
-        () ->
-            cluster.nodes().stream()
-                .flatMap(node -> node.replicas().values().stream())
-                .allMatch(replica -> replica.getSizeBytes() == 128 * MIB));
+    await(() ->
+        cluster.nodes().stream()
+            .flatMap(node -> node.replicas().values().stream())
+            .allMatch(replica -> replica.getSizeBytes() == 128 * MIB));
     assertThat(cluster.csi().controllerExpandVolume(expand(id, 128 * MIB)).getCapacityBytes())
         .isEqualTo(128 * MIB);
   }
@@ -182,10 +180,8 @@ final class RecoveryTest {
   void aCreationThatNobodyCanMakeIsUndone() throws InterruptedException {
     cluster
         .nodes()
-        .forEach(
-            node ->
-                node.hook(
-                    refuse("create", Status.RESOURCE_EXHAUSTED.withDescription("disk full"))));
+        .forEach(node ->
+            node.hook(refuse("create", Status.RESOURCE_EXHAUSTED.withDescription("disk full"))));
 
     assertThatThrownBy(() -> cluster.csi().createVolume(volumeNamed("pvc").build()))
         .hasMessageContaining("RESOURCE_EXHAUSTED")
@@ -225,12 +221,10 @@ final class RecoveryTest {
     assertThatThrownBy(() -> cluster.csi().createVolume(volumeNamed("pvc").build()))
         .hasMessageContaining("UNAVAILABLE")
         .hasMessageContaining("node-1: unreachable; node-2: unreachable");
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .csi()
-                    .createVolume(
-                        volumeNamed("more").putParameters("ashlar.io/replicas", "5").build()))
+    assertThatThrownBy(() ->
+            cluster
+                .csi()
+                .createVolume(volumeNamed("more").putParameters("ashlar.io/replicas", "5").build()))
         .as("more than there are, whatever comes back")
         .hasMessageContaining("RESOURCE_EXHAUSTED");
   }

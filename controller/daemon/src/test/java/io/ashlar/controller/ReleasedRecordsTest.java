@@ -192,11 +192,10 @@ final class ReleasedRecordsTest {
             "ext4",
             "rolled-back",
             "orphan");
-    volumes.forEach(
-        (name, volume) ->
-            assertThat(volume.key().isPresent())
-                .as("%s has a key", name)
-                .isEqualTo(name.startsWith("encrypted")));
+    volumes.forEach((name, volume) ->
+        assertThat(volume.key().isPresent())
+            .as("%s has a key", name)
+            .isEqualTo(name.startsWith("encrypted")));
     VolumeRecord attached = volumes.get("attached");
     assertThat(attached.attachedTo(new NodeId("node1"))).isTrue();
     assertThat(attached.spec().failureMode()).isEqualTo(FailureMode.ALWAYSON);

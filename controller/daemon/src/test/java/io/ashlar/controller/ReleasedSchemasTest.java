@@ -74,19 +74,18 @@ final class ReleasedSchemasTest {
     if (value.isArray() && schema.has("items")) {
       value.forEach(item -> assertNotPruned(path + "[]", schema.get("items"), item));
     }
-    value.forEachEntry(
-        (name, field) -> {
-          JsonNode declared =
-              schema.has("additionalProperties")
-                  ? schema.get("additionalProperties")
-                  : schema.path("properties").path(name);
-          if (declared.isObject()) {
-            assertNotPruned(path + "." + name, declared, field);
-          } else {
-            assertThat(schema.path("x-kubernetes-preserve-unknown-fields").asBoolean())
-                .as("%s.%s is preserved", path, name)
-                .isTrue();
-          }
-        });
+    value.forEachEntry((name, field) -> {
+      JsonNode declared =
+          schema.has("additionalProperties")
+              ? schema.get("additionalProperties")
+              : schema.path("properties").path(name);
+      if (declared.isObject()) {
+        assertNotPruned(path + "." + name, declared, field);
+      } else {
+        assertThat(schema.path("x-kubernetes-preserve-unknown-fields").asBoolean())
+            .as("%s.%s is preserved", path, name)
+            .isTrue();
+      }
+    });
   }
 }

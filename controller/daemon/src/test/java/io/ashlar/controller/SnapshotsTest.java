@@ -106,11 +106,10 @@ final class SnapshotsTest {
   private void assertNoNumberWasAskedOfTwo() {
     Map<Integer, Set<Long>> instances = new HashMap<>();
     asked()
-        .forEach(
-            call ->
-                instances
-                    .computeIfAbsent(call.getNumber(), first -> new HashSet<>())
-                    .add(call.getCoordinator()));
+        .forEach(call ->
+            instances
+                .computeIfAbsent(call.getNumber(), first -> new HashSet<>())
+                .add(call.getCoordinator()));
     assertThat(instances.values()).isNotEmpty().allMatch(each -> each.size() == 1);
   }
 
@@ -181,14 +180,13 @@ final class SnapshotsTest {
     AtomicInteger calls = new AtomicInteger();
     cluster
         .node(1)
-        .hook(
-            call -> {
-              if (call.equals("snapshot") && calls.incrementAndGet() < 3) {
-                cluster.node(1).crashCoordinator(id);
-                cluster.node(1).openCoordinator(id);
-                throw Status.ABORTED.withDescription("it has ended").asRuntimeException();
-              }
-            });
+        .hook(call -> {
+          if (call.equals("snapshot") && calls.incrementAndGet() < 3) {
+            cluster.node(1).crashCoordinator(id);
+            cluster.node(1).openCoordinator(id);
+            throw Status.ABORTED.withDescription("it has ended").asRuntimeException();
+          }
+        });
     Snapshot snapshot = take(id, "one");
 
     assertThat(calls.get()).isEqualTo(3);
@@ -204,13 +202,12 @@ final class SnapshotsTest {
     AtomicInteger calls = new AtomicInteger();
     cluster
         .node(1)
-        .hook(
-            call -> {
-              if (call.equals("snapshot") && calls.incrementAndGet() == 1) {
-                var _ = cluster.node(1).volumes().recordFormat(formatted());
-                throw Status.UNAVAILABLE.withDescription("cut").asRuntimeException();
-              }
-            });
+        .hook(call -> {
+          if (call.equals("snapshot") && calls.incrementAndGet() == 1) {
+            var _ = cluster.node(1).volumes().recordFormat(formatted());
+            throw Status.UNAVAILABLE.withDescription("cut").asRuntimeException();
+          }
+        });
     Snapshot snapshot = take(id, "one");
     String restored =
         cluster
@@ -246,12 +243,11 @@ final class SnapshotsTest {
     AtomicInteger calls = new AtomicInteger();
     cluster
         .node(1)
-        .hook(
-            call -> {
-              if (call.equals("snapshot") && calls.incrementAndGet() < 3) {
-                throw Status.UNAVAILABLE.withDescription("cut").asRuntimeException();
-              }
-            });
+        .hook(call -> {
+          if (call.equals("snapshot") && calls.incrementAndGet() < 3) {
+            throw Status.UNAVAILABLE.withDescription("cut").asRuntimeException();
+          }
+        });
 
     assertThat(take(id, "one").getSnapshotId()).isEqualTo(id + "@1");
     assertThat(cluster.node(1).asked()).hasSize(3).containsOnly(cluster.node(1).asked().getFirst());
@@ -262,12 +258,11 @@ final class SnapshotsTest {
     attachToNode1();
     cluster
         .node(1)
-        .hook(
-            call -> {
-              if (call.equals("snapshot")) {
-                throw Status.INTERNAL.withDescription("not now").asRuntimeException();
-              }
-            });
+        .hook(call -> {
+          if (call.equals("snapshot")) {
+            throw Status.INTERNAL.withDescription("not now").asRuntimeException();
+          }
+        });
     assertThatThrownBy(() -> cluster.csi(Duration.ofMillis(900)).createSnapshot(request(id, "one")))
         .hasMessageContaining("ABORTED")
         .hasMessageContaining("not now");
@@ -324,12 +319,11 @@ final class SnapshotsTest {
     await(() -> cluster.nodes().stream().anyMatch(node -> node.calls().contains("open")));
     await(() -> !membership().hasCoordinator());
     assertThat(take(id, "one").getSnapshotId()).isNotIn(one.getSnapshotId(), two.getSnapshotId());
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .csi()
-                    .getSnapshot(
-                        GetSnapshotRequest.newBuilder().setSnapshotId(one.getSnapshotId()).build()))
+    assertThatThrownBy(() ->
+            cluster
+                .csi()
+                .getSnapshot(
+                    GetSnapshotRequest.newBuilder().setSnapshotId(one.getSnapshotId()).build()))
         .hasMessageContaining("NOT_FOUND");
   }
 

@@ -208,11 +208,10 @@ public final class TestCluster implements AutoCloseable {
   /** Waits while the controller's wall clock runs ahead, so that retry back-offs take no time. */
   public <E extends Exception> void fastForwardUntil(Eventually.Condition<E> condition)
       throws E, InterruptedException {
-    Eventually.await(
-        () -> {
-          platform.advance(Duration.ofMillis(300));
-          return condition.holds();
-        });
+    Eventually.await(() -> {
+      platform.advance(Duration.ofMillis(300));
+      return condition.holds();
+    });
   }
 
   public void stopController() {

@@ -26,12 +26,9 @@ public final class AdviceMapping {
     return Optional.of(view)
         .filter(VolumeView::hasAdvice)
         .map(VolumeView::getAdvice)
-        .map(
-            it ->
-                new PeerAdvice(
-                    nodes(it.getFaultyList()),
-                    nodes(it.getUnreliableList()),
-                    it.getOperationWaits()));
+        .map(it ->
+            new PeerAdvice(
+                nodes(it.getFaultyList()), nodes(it.getUnreliableList()), it.getOperationWaits()));
   }
 
   private static List<String> names(Set<NodeId> nodes) {

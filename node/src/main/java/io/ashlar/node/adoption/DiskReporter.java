@@ -49,13 +49,12 @@ public final class DiskReporter implements HeartbeatListener {
     List<PoolDisk> now = new ArrayList<>();
     disks
         .positions()
-        .forEach(
-            (id, lsn) -> {
-              PoolDisk.Builder disk = PoolDisk.newBuilder().setId(id).setPool(diskClass);
-              lsn.ifPresent(disk::setDurableLsn);
-              disks.openedLsn(id).ifPresent(disk::setOpenedLsn);
-              now.add(disk.build());
-            });
+        .forEach((id, lsn) -> {
+          PoolDisk.Builder disk = PoolDisk.newBuilder().setId(id).setPool(diskClass);
+          lsn.ifPresent(disk::setDurableLsn);
+          disks.openedLsn(id).ifPresent(disk::setOpenedLsn);
+          now.add(disk.build());
+        });
     update(diskClass, now, disks.removed());
   }
 

@@ -366,11 +366,10 @@ public final class ControllerClient implements AutoCloseable {
   /** Blocks. */
   public ShareView share(VolumeId volume) {
     GetShareRequest request = GetShareRequest.newBuilder().setVolumeId(volume.value()).build();
-    return call(
-        stub ->
-            ShareDirectoryGrpc.newBlockingStub(stub.getChannel())
-                .withDeadline(stub.getCallOptions().getDeadline())
-                .get(request));
+    return call(stub ->
+        ShareDirectoryGrpc.newBlockingStub(stub.getChannel())
+            .withDeadline(stub.getCallOptions().getDeadline())
+            .get(request));
   }
 
   /** Blocks for less than a coordinator waits for a replica. Empty if no controller responds. */

@@ -81,14 +81,13 @@ public final class ControllerRecords implements RecordStore {
   }
 
   private void send(Runnable call, Callback done) {
-    SENDER.execute(
-        () -> {
-          try {
-            call.run();
-          } catch (RuntimeException failed) {
-            loop.execute(() -> done.unknown(failed.toString()));
-          }
-        });
+    SENDER.execute(() -> {
+      try {
+        call.run();
+      } catch (RuntimeException failed) {
+        loop.execute(() -> done.unknown(failed.toString()));
+      }
+    });
   }
 
   private VolumeView learn(io.ashlar.control.v1.VolumeView message) {

@@ -202,19 +202,14 @@ final class Attachment {
 
   /** Starts a coordinator, or connects to another node's. Does not block. */
   void open() {
-    loop.execute(
-        () -> {
-          if (route.isPresent()) {
-            route.get().open();
-          } else if (!leaving) {
-            coordinators.openForAttachment(
-                volume,
-                generation,
-                key,
-                deviceWaits || servingBytes.isDone(),
-                new CoordinatorEvents());
-          }
-        });
+    loop.execute(() -> {
+      if (route.isPresent()) {
+        route.get().open();
+      } else if (!leaving) {
+        coordinators.openForAttachment(
+            volume, generation, key, deviceWaits || servingBytes.isDone(), new CoordinatorEvents());
+      }
+    });
   }
 
   private IoLimits limits() {
@@ -337,22 +332,21 @@ final class Attachment {
 
   /** Call every second. Both callbacks run on the loop, the first only during a stall. */
   void sampleRequests(BiConsumer<VolumeId, String> onStall, Consumer<Activity> then) {
-    loop.execute(
-        () -> {
-          Activity activity = activity();
-          stalled = device.sampleStall(context.clock.nanos());
-          writeback = writebackNow();
-          if (stalled) {
-            String cause =
-                coordinators
-                    .find(volume)
-                    .map(it -> it.machine().waitingFor())
-                    .orElse("no coordinator runs on this node");
-            onStall.accept(
-                volume, "requests do not complete" + (cause.isEmpty() ? "" : " (" + cause + ")"));
-          }
-          then.accept(activity);
-        });
+    loop.execute(() -> {
+      Activity activity = activity();
+      stalled = device.sampleStall(context.clock.nanos());
+      writeback = writebackNow();
+      if (stalled) {
+        String cause =
+            coordinators
+                .find(volume)
+                .map(it -> it.machine().waitingFor())
+                .orElse("no coordinator runs on this node");
+        onStall.accept(
+            volume, "requests do not complete" + (cause.isEmpty() ? "" : " (" + cause + ")"));
+      }
+      then.accept(activity);
+    });
   }
 
   /** Does not block. */
@@ -498,12 +492,11 @@ final class Attachment {
   void leave() {
     leaving = true;
     CompletableFuture<Void> closed = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          device.end();
-          Runnable done = () -> closed.complete(null);
-          route.ifPresentOrElse(it -> it.close(done), () -> coordinators.close(volume, done));
-        });
+    loop.execute(() -> {
+      device.end();
+      Runnable done = () -> closed.complete(null);
+      route.ifPresentOrElse(it -> it.close(done), () -> coordinators.close(volume, done));
+    });
     await(closed, "does not close");
   }
 

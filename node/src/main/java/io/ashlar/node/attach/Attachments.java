@@ -100,11 +100,10 @@ public final class Attachments implements AutoCloseable {
     resuming.addAll(noted);
     CountDownLatch unclear = new CountDownLatch(noted.size());
     for (VolumeId volume : noted) {
-      work.execute(
-          () -> {
-            resumeOne(volume);
-            unclear.countDown();
-          });
+      work.execute(() -> {
+        resumeOne(volume);
+        unclear.countDown();
+      });
     }
     work.execute(this::sweepDeadDevices);
     if (!unclear.await(patience.toMillis(), TimeUnit.MILLISECONDS)) {

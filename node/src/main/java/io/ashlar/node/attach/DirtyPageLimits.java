@@ -19,15 +19,14 @@ final class DirtyPageLimits {
     long pinning = volumes.values().stream().filter(Writeback::mayPinPages).count();
     int share = (int) Math.min(DirtyLimit.LOOSE.ppm(), PINNED_PPM_MAX / Math.max(1, pinning));
     Map<VolumeId, DirtyLimit> limits = new HashMap<>();
-    volumes.forEach(
-        (volume, writeback) ->
-            limits.put(
-                volume,
-                switch (writeback) {
-                  case FLOWING -> DirtyLimit.LOOSE;
-                  case RATE_LIMITED -> new DirtyLimit(DirtyLimit.LOOSE.ppm(), true);
-                  case POOL_FILLING, STOPPED -> new DirtyLimit(share, true);
-                }));
+    volumes.forEach((volume, writeback) ->
+        limits.put(
+            volume,
+            switch (writeback) {
+              case FLOWING -> DirtyLimit.LOOSE;
+              case RATE_LIMITED -> new DirtyLimit(DirtyLimit.LOOSE.ppm(), true);
+              case POOL_FILLING, STOPPED -> new DirtyLimit(share, true);
+            }));
     return limits;
   }
 }

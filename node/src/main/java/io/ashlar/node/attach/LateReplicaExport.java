@@ -36,13 +36,10 @@ final class LateReplicaExport implements BlockDevice {
   @Override
   public long openSession() {
     export =
-        export.or(
-            () ->
-                host.store(meta.volume())
-                    .map(
-                        it ->
-                            new ReplicaExport(
-                                it, snapshot, host.ports().pool(), host.ports().timers())));
+        export.or(() ->
+            host.store(meta.volume())
+                .map(it ->
+                    new ReplicaExport(it, snapshot, host.ports().pool(), host.ports().timers())));
     return export.map(ReplicaExport::openSession).orElse(0L);
   }
 

@@ -185,10 +185,9 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   private static IoStatus ioStatusOnLoop(Optional<CoordinatorMachine> machine) {
     return machine
         .flatMap(it -> it.view())
-        .map(
-            view ->
-                new IoStatus(
-                    stalledOn(machine.get()), view.membership().inSyncCount(), view.replicas() + 1))
+        .map(view ->
+            new IoStatus(
+                stalledOn(machine.get()), view.membership().inSyncCount(), view.replicas() + 1))
         .orElse(new IoStatus("the coordinator is starting", 0, 0));
   }
 

@@ -74,9 +74,8 @@ public final class NodeExports implements Exports {
     return home.diskClass().equals(DiskClass.DEFAULT)
         ? host.store(volume).map(it -> new ReplicaExport(it, snapshot, pool, timers))
         : host.published(volume)
-            .map(
-                it ->
-                    new CrossLoopDevice(
-                        new LateReplicaExport(host, it, snapshot), host.ports().timers(), timers));
+            .map(it ->
+                new CrossLoopDevice(
+                    new LateReplicaExport(host, it, snapshot), host.ports().timers(), timers));
   }
 }

@@ -55,11 +55,10 @@ public final class PowerLossService extends PowerLossGrpc.PowerLossImplBase {
     coordinator
         .machine()
         .powerLossWait()
-        .ifPresent(
-            wait ->
-                report.putWaits(
-                    coordinator.machine().view().orElseThrow().volume().value(),
-                    message(coordinator, wait)));
+        .ifPresent(wait ->
+            report.putWaits(
+                coordinator.machine().view().orElseThrow().volume().value(),
+                message(coordinator, wait)));
   }
 
   private static CoordinatorWait message(VolumeCoordinator coordinator, PowerLossWait wait) {

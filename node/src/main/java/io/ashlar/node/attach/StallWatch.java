@@ -49,18 +49,17 @@ final class StallWatch {
     if (!sampling.compareAndSet(false, true)) {
       return;
     }
-    context.inBackground(
-        () -> {
-          try {
-            Set<VolumeId> volumes = new HashSet<>(resuming);
-            volumes.addAll(attached.keySet());
-            devices.keySet().retainAll(volumes);
-            volumes.forEach(volume -> sample(volume, listener));
-            pageCache.update();
-          } finally {
-            sampling.set(false);
-          }
-        });
+    context.inBackground(() -> {
+      try {
+        Set<VolumeId> volumes = new HashSet<>(resuming);
+        volumes.addAll(attached.keySet());
+        devices.keySet().retainAll(volumes);
+        volumes.forEach(volume -> sample(volume, listener));
+        pageCache.update();
+      } finally {
+        sampling.set(false);
+      }
+    });
   }
 
   private void sample(VolumeId volume, BiConsumer<VolumeId, String> listener) {

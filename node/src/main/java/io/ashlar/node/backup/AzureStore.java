@@ -66,13 +66,11 @@ final class AzureStore implements ObjectStore {
     // Copies, because the caller may free its buffer while a cancelled request still holds them.
     Flux<ByteBuffer> chunks =
         Flux.range(0, Math.ceilDiv(data.limit(), CHUNK_BYTES))
-            .map(
-                number -> {
-                  byte[] chunk =
-                      new byte[Math.min(CHUNK_BYTES, data.limit() - number * CHUNK_BYTES)];
-                  data.get(number * CHUNK_BYTES, chunk);
-                  return ByteBuffer.wrap(chunk);
-                });
+            .map(number -> {
+              byte[] chunk = new byte[Math.min(CHUNK_BYTES, data.limit() - number * CHUNK_BYTES)];
+              data.get(number * CHUNK_BYTES, chunk);
+              return ByteBuffer.wrap(chunk);
+            });
     var upload =
         new BlockBlobSimpleUploadOptions(chunks, data.limit()).setContentMd5(S3Store.md5(data));
     try {
@@ -137,10 +135,9 @@ final class AzureStore implements ObjectStore {
   private static boolean isDirectory(BlobItem blob) {
     return blob.getMetadata() != null
         && blob.getMetadata().entrySet().stream()
-            .anyMatch(
-                it ->
-                    it.getKey().equalsIgnoreCase("hdi_isfolder")
-                        && Boolean.parseBoolean(it.getValue()));
+            .anyMatch(it ->
+                it.getKey().equalsIgnoreCase("hdi_isfolder")
+                    && Boolean.parseBoolean(it.getValue()));
   }
 
   @Override

@@ -56,18 +56,16 @@ record AzureWorkloadIdentity(Map<String, String> environment, Function<String, H
             .formatted(
                 environment.get("AZURE_AUTHORITY_HOST").replaceFirst("/$", ""),
                 environment.get("AZURE_TENANT_ID"));
-    return Mono.fromCallable(
-            () ->
-                new HttpRequest(HttpMethod.POST, url)
-                    .setHeader(HttpHeaderName.CONTENT_TYPE, "application/x-www-form-urlencoded")
-                    .setBody(form()))
+    return Mono.fromCallable(() ->
+            new HttpRequest(HttpMethod.POST, url)
+                .setHeader(HttpHeaderName.CONTENT_TYPE, "application/x-www-form-urlencoded")
+                .setBody(form()))
         .flatMap(request -> clients.apply(url).send(request))
-        .flatMap(
-            response ->
-                response
-                    .getBodyAsString()
-                    .defaultIfEmpty("")
-                    .map(body -> token(response.getStatusCode(), body)));
+        .flatMap(response ->
+            response
+                .getBodyAsString()
+                .defaultIfEmpty("")
+                .map(body -> token(response.getStatusCode(), body)));
   }
 
   /**

@@ -110,17 +110,16 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
           boolean notesStored = addNotes(store, request.getAddNotesList());
           Map<String, List<String>> notes = HistoryNotes.list(store);
           Set<String> open = ReadLease.holders(store, Instant.now());
-          repository.list(
-              (volume, backup) ->
-                  observer.onNext(
-                      ManifestRef.newBuilder()
-                          .setVolumeId(volume)
-                          .setBackupId(backup)
-                          .setOpen(open.contains(backup))
-                          .setNotesRefused(!notesStored)
-                          .setMarkerLost(markerLost)
-                          .addAllNotes(Objects.requireNonNullElse(notes.remove(volume), List.of()))
-                          .build()));
+          repository.list((volume, backup) ->
+              observer.onNext(
+                  ManifestRef.newBuilder()
+                      .setVolumeId(volume)
+                      .setBackupId(backup)
+                      .setOpen(open.contains(backup))
+                      .setNotesRefused(!notesStored)
+                      .setMarkerLost(markerLost)
+                      .addAllNotes(Objects.requireNonNullElse(notes.remove(volume), List.of()))
+                      .build()));
         });
   }
 
@@ -204,10 +203,8 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
     Optional<RepositoryKeys.Copy> add =
         Optional.of(request.getAdd())
             .filter(_ -> request.hasAdd())
-            .map(
-                it ->
-                    new RepositoryKeys.Copy(
-                        it.getId(), new WrappedKey(it.getText(), it.getCheck())));
+            .map(it ->
+                new RepositoryKeys.Copy(it.getId(), new WrappedKey(it.getText(), it.getCheck())));
     if (request.getCreate()) {
       add.ifPresent(it -> Repository.createEncrypted(store, it.id(), it.wrapped()));
     }

@@ -40,17 +40,16 @@ record BackupExport(Repository repository, Consumer<String> warnings) {
     repository.list((volume, backup) -> volumes.put(backup, volume));
     volumes.keySet().removeIf(wantedId.negate());
     List<Manifest> found = new ArrayList<>();
-    volumes.forEach(
-        (backup, volume) -> {
-          try {
-            repository.find(volume, backup).ifPresent(found::add);
-          } catch (BackupException failed) {
-            if (failed.kind() != BackupException.Kind.DAMAGED) {
-              throw failed;
-            }
-            warnings.accept("backup %s is left out: %s".formatted(backup, failed.getMessage()));
-          }
-        });
+    volumes.forEach((backup, volume) -> {
+      try {
+        repository.find(volume, backup).ifPresent(found::add);
+      } catch (BackupException failed) {
+        if (failed.kind() != BackupException.Kind.DAMAGED) {
+          throw failed;
+        }
+        warnings.accept("backup %s is left out: %s".formatted(backup, failed.getMessage()));
+      }
+    });
     found.sort(Comparator.comparingLong(it -> it.snapshot().createdMillis()));
     return found;
   }
@@ -69,10 +68,9 @@ record BackupExport(Repository repository, Consumer<String> warnings) {
         named.stream().map(Manifest::id).toList());
     return named.stream()
         .findFirst()
-        .or(
-            () ->
-                OfflineHistory.newest(
-                    all.stream().filter(it -> claim(it).equals(backup)).toList(), notes.get()));
+        .or(() ->
+            OfflineHistory.newest(
+                all.stream().filter(it -> claim(it).equals(backup)).toList(), notes.get()));
   }
 
   /** Empty if its volume had none. */

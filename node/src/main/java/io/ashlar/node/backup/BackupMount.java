@@ -50,11 +50,10 @@ record BackupMount(
     Thread serving = Thread.currentThread();
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
-                () -> {
-                  serving.interrupt();
-                  var _ = Uninterruptibles.awaitUninterruptibly(closed, CLOSE_TIMEOUT);
-                }));
+            new Thread(() -> {
+              serving.interrupt();
+              var _ = Uninterruptibles.awaitUninterruptibly(closed, CLOSE_TIMEOUT);
+            }));
     try {
       require(
           asDevice

@@ -106,15 +106,14 @@ final class BatchingSink implements VolumeSink, AutoCloseable {
     List<Request> writes = List.copyOf(gathered);
     gathered.clear();
     gatheredBytes = 0;
-    loop.execute(
-        () -> {
-          int at = 0;
-          for (Request write : writes) {
-            device.accept(write.with(buffer.slice(at, (int) write.bytes())));
-            at += (int) write.bytes();
-          }
-          buffer.release();
-        });
+    loop.execute(() -> {
+      int at = 0;
+      for (Request write : writes) {
+        device.accept(write.with(buffer.slice(at, (int) write.bytes())));
+        at += (int) write.bytes();
+      }
+      buffer.release();
+    });
     track(writes);
   }
 

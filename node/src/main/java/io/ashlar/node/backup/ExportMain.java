@@ -159,17 +159,13 @@ final class ExportMain implements Callable<Integer> {
     }
     String format =
         IntStream.range(0, rows.getFirst().size())
-            .mapToObj(
-                column ->
-                    "%-"
-                        + rows.stream().mapToInt(it -> it.get(column).length()).max().orElseThrow()
-                        + "s")
+            .mapToObj(column ->
+                "%-"
+                    + rows.stream().mapToInt(it -> it.get(column).length()).max().orElseThrow()
+                    + "s")
             .collect(Collectors.joining("  "));
-    rows.forEach(
-        row ->
-            spec.commandLine()
-                .getOut()
-                .println(printable(format.formatted(row.toArray()).strip())));
+    rows.forEach(row ->
+        spec.commandLine().getOut().println(printable(format.formatted(row.toArray()).strip())));
   }
 
   private static String created(Manifest backup) {

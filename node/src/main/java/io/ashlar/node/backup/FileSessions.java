@@ -119,11 +119,9 @@ final class FileSessions implements AutoCloseable {
       open = List.copyOf(sessions.values());
       open.forEach(Session::close);
     }
-    open.forEach(
-        it -> {
-          var _ =
-              Uninterruptibles.awaitTerminationUninterruptibly(it.thread, Duration.ofSeconds(1));
-        });
+    open.forEach(it -> {
+      var _ = Uninterruptibles.awaitTerminationUninterruptibly(it.thread, Duration.ofSeconds(1));
+    });
   }
 
   private final class Session {
@@ -166,15 +164,14 @@ final class FileSessions implements AutoCloseable {
 
     void close() {
       if (!thread.isShutdown()) {
-        thread.execute(
-            () -> {
-              if (files.state() == Future.State.SUCCESS) {
-                files.resultNow().close();
-              }
-              synchronized (FileSessions.this) {
-                sessions.values().remove(this);
-              }
-            });
+        thread.execute(() -> {
+          if (files.state() == Future.State.SUCCESS) {
+            files.resultNow().close();
+          }
+          synchronized (FileSessions.this) {
+            sessions.values().remove(this);
+          }
+        });
         thread.shutdown();
       }
     }

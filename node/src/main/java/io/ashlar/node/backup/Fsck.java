@@ -112,10 +112,8 @@ public record Fsck(Mounter mounter, Path scratch, Confinement confinement) {
         .replace(device + ": ", "")
         .lines()
         .map(String::strip)
-        .filter(
-            it ->
-                !it.isEmpty()
-                    && !it.matches("Phase \\d.*|- .*|recovering journal|Clearing orphaned.*"))
+        .filter(it ->
+            !it.isEmpty() && !it.matches("Phase \\d.*|- .*|recovering journal|Clearing orphaned.*"))
         .limit(4)
         .collect(Collectors.joining("; ", tool + " found errors in the file system: ", ""));
   }

@@ -74,18 +74,17 @@ final class OfflineTarget {
         store,
         Repository.keyId(store)
             .filter(id -> !id.isEmpty())
-            .map(
-                id -> {
-                  List<WrappedKey> copies = new RepositoryKeys(store).copiesOf(id);
-                  require(
-                      !keyFile.isEmpty(),
-                      "the repository is encrypted: give one of the wrapping keys %s with"
-                          + " --key-file",
-                      copies.stream().map(WrappedKey::wrappedBy).toList());
-                  return RepositoryKeys.unlock(
-                          id, copies, keyrings.computeIfAbsent(keyFile, OfflineTarget::keyring))
-                      .key();
-                }));
+            .map(id -> {
+              List<WrappedKey> copies = new RepositoryKeys(store).copiesOf(id);
+              require(
+                  !keyFile.isEmpty(),
+                  "the repository is encrypted: give one of the wrapping keys %s with"
+                      + " --key-file",
+                  copies.stream().map(WrappedKey::wrappedBy).toList());
+              return RepositoryKeys.unlock(
+                      id, copies, keyrings.computeIfAbsent(keyFile, OfflineTarget::keyring))
+                  .key();
+            }));
   }
 
   private TargetAccess target() {

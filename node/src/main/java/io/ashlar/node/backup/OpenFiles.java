@@ -43,11 +43,10 @@ final class OpenFiles implements AutoCloseable {
     Manifest point = Manifest.parse(request.getPoint().getManifest());
     FileSystemKind kind =
         PointDevice.fileSystemOf(point)
-            .orElseThrow(
-                () ->
-                    BackupException.permanent(
-                        "it has no file system that Ashlar mounts: restore it, or open it as a"
-                            + " device with 'backup mount'"));
+            .orElseThrow(() ->
+                BackupException.permanent(
+                    "it has no file system that Ashlar mounts: restore it, or open it as a"
+                        + " device with 'backup mount'"));
     Optional<DataKey> key = TargetStores.key(request.getPoint().getDataKey());
     try {
       BlockSource source =

@@ -49,17 +49,16 @@ final class OverlayDevice implements BlockDevice, AutoCloseable {
   @Override
   public void submit(long session, BlockRequest request) {
     ByteBuffer data = request.payload() == null ? null : request.payload().view();
-    worker.execute(
-        () -> {
-          try {
-            Optional<ByteBuffer> read = serve(request, data);
-            loop.execute(() -> complete(request, read));
-          } catch (RuntimeException failed) {
-            failure = failed;
-            LOG.warn("event=open_backup_io_failed reason=\"{}\"", failed.getMessage());
-            loop.execute(() -> request.fail(BlockRequest.Status.IO_ERROR));
-          }
-        });
+    worker.execute(() -> {
+      try {
+        Optional<ByteBuffer> read = serve(request, data);
+        loop.execute(() -> complete(request, read));
+      } catch (RuntimeException failed) {
+        failure = failed;
+        LOG.warn("event=open_backup_io_failed reason=\"{}\"", failed.getMessage());
+        loop.execute(() -> request.fail(BlockRequest.Status.IO_ERROR));
+      }
+    });
   }
 
   private Optional<ByteBuffer> serve(BlockRequest request, ByteBuffer data) {

@@ -65,10 +65,9 @@ final class PointDevice implements AutoCloseable {
   static Optional<FileSystemKind> fileSystemOf(Manifest point) {
     return Optional.of(point.snapshot())
         .filter(it -> !point.volume().fileSystem().isEmpty() && it.format().equals("FORMATTED"))
-        .flatMap(
-            it ->
-                FileSystemKind.named(
-                    it.fsType().isEmpty() ? point.volume().fileSystem() : it.fsType()));
+        .flatMap(it ->
+            FileSystemKind.named(
+                it.fsType().isEmpty() ? point.volume().fileSystem() : it.fsType()));
   }
 
   Path path() {

@@ -42,11 +42,10 @@ final class RenewingStore implements ObjectStore {
 
   private void run(Consumer<ObjectStore> request) {
     var _ =
-        call(
-            store -> {
-              request.accept(store);
-              return true;
-            });
+        call(store -> {
+          request.accept(store);
+          return true;
+        });
   }
 
   @Override
@@ -62,18 +61,17 @@ final class RenewingStore implements ObjectStore {
   @Override
   public void list(String prefix, Consumer<Listed> visitor) {
     AtomicBoolean begun = new AtomicBoolean();
-    run(
-        store -> {
-          if (begun.get()) { // the visitor must not see an object twice
-            throw BackupException.retryable("the credentials were replaced during a listing");
-          }
-          store.list(
-              prefix,
-              object -> {
-                begun.set(true);
-                visitor.accept(object);
-              });
-        });
+    run(store -> {
+      if (begun.get()) { // the visitor must not see an object twice
+        throw BackupException.retryable("the credentials were replaced during a listing");
+      }
+      store.list(
+          prefix,
+          object -> {
+            begun.set(true);
+            visitor.accept(object);
+          });
+    });
   }
 
   @Override

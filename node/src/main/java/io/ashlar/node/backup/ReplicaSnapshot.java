@@ -74,24 +74,21 @@ final class ReplicaSnapshot implements SnapshotSource {
         .replica(volume)
         .filter(it -> it.clean() && it.whole())
         .flatMap(_ -> replicas.store(volume))
-        .filter(
-            it ->
-                it.snapshots().contains(snapshot)
-                    && base.map(it.snapshots()::contains).orElse(true));
+        .filter(it ->
+            it.snapshots().contains(snapshot) && base.map(it.snapshots()::contains).orElse(true));
   }
 
   private <T> T query(
       Optional<Snapshot> base, BiConsumer<ReplicaStore, Consumer<Optional<T>>> operation) {
     CompletableFuture<Optional<T>> result = new CompletableFuture<>();
-    loop.execute(
-        () ->
-            store(base)
-                .ifPresentOrElse(
-                    store ->
-                        operation.accept(
-                            store,
-                            value -> result.complete(value.filter(_ -> store(base).isPresent()))),
-                    () -> result.complete(Optional.empty())));
+    loop.execute(() ->
+        store(base)
+            .ifPresentOrElse(
+                store ->
+                    operation.accept(
+                        store,
+                        value -> result.complete(value.filter(_ -> store(base).isPresent()))),
+                () -> result.complete(Optional.empty())));
     return BackupException.await(result).orElseThrow(this::unavailable);
   }
 
@@ -288,21 +285,19 @@ final class ReplicaSnapshot implements SnapshotSource {
   private boolean read(List<Range> ranges, IoOwner owner, Predicate<List<BlockRun>> use) {
     List<CompletableFuture<BlockRun>> reads =
         ranges.stream().map(_ -> new CompletableFuture<BlockRun>()).toList();
-    loop.execute(
-        () -> {
-          for (int i = 0; i < ranges.size(); i++) {
-            startRead(ranges.get(i), owner, reads.get(i));
-          }
-        });
+    loop.execute(() -> {
+      for (int i = 0; i < ranges.size(); i++) {
+        startRead(ranges.get(i), owner, reads.get(i));
+      }
+    });
     try {
       return use.test(reads.stream().map(BackupException::await).toList());
     } finally {
-      loop.execute(
-          () -> {
-            for (CompletableFuture<BlockRun> read : reads) {
-              var _ = read.thenAccept(BlockRun::release); // all complete on the loop
-            }
-          });
+      loop.execute(() -> {
+        for (CompletableFuture<BlockRun> read : reads) {
+          var _ = read.thenAccept(BlockRun::release); // all complete on the loop
+        }
+      });
     }
   }
 

@@ -80,11 +80,10 @@ final class S3Clients implements AutoCloseable {
     return builder
         .region(Region.of(target.getRegion()))
         .defaultsMode(DefaultsMode.STANDARD)
-        .overrideConfiguration(
-            it ->
-                it.defaultProfileFile(ProfileFile.aggregator().build())
-                    .retryStrategy(RetryMode.STANDARD)
-                    .apiCallAttemptTimeout(requestTimeout));
+        .overrideConfiguration(it ->
+            it.defaultProfileFile(ProfileFile.aggregator().build())
+                .retryStrategy(RetryMode.STANDARD)
+                .apiCallAttemptTimeout(requestTimeout));
   }
 
   private static AwsCredentialsProvider fixed(TargetAccess target) {

@@ -96,16 +96,15 @@ final class VolumeWriter implements AutoCloseable {
    */
   void reportRollback(LongConsumer positionBytes) {
     CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, loop)
-        .execute(
-            () -> {
-              if (!session.isDone()) {
-                coordinators
-                    .find(volume)
-                    .ifPresent(
-                        it -> positionBytes.accept(it.machine().counters().rollbackPositionBytes));
-                reportRollback(positionBytes);
-              }
-            });
+        .execute(() -> {
+          if (!session.isDone()) {
+            coordinators
+                .find(volume)
+                .ifPresent(
+                    it -> positionBytes.accept(it.machine().counters().rollbackPositionBytes));
+            reportRollback(positionBytes);
+          }
+        });
   }
 
   private void failIfStalled(long rolledBackBefore, Executor afterTimeout) {
@@ -132,12 +131,11 @@ final class VolumeWriter implements AutoCloseable {
       coordinators
           .find(volume)
           .filter(_ -> !ended.isDone())
-          .ifPresent(
-              coordinator -> {
-                if (!session.complete(new Session(coordinator, coordinator.openSession()))) {
-                  coordinator.close();
-                }
-              });
+          .ifPresent(coordinator -> {
+            if (!session.complete(new Session(coordinator, coordinator.openSession()))) {
+              coordinator.close();
+            }
+          });
     }
 
     @Override
@@ -205,12 +203,11 @@ final class VolumeWriter implements AutoCloseable {
   @Override
   public void close() {
     session.cancel(false);
-    loop.execute(
-        () -> {
-          if (!ended.isDone()) {
-            coordinators.find(volume).ifPresent(VolumeCoordinator::close);
-          }
-        });
+    loop.execute(() -> {
+      if (!ended.isDone()) {
+        coordinators.find(volume).ifPresent(VolumeCoordinator::close);
+      }
+    });
     var _ = ended.copy().completeOnTimeout("", CLOSE_SECONDS, TimeUnit.SECONDS).join();
     abandon("it did not close in time"); // the controller fences it
     sink.close();

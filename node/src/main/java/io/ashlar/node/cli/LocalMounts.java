@@ -108,9 +108,8 @@ record LocalMounts(NodeGrpc.NodeBlockingStub csi, Path blockStaging) {
         volume);
     return MountTable.read().entries().stream()
         // The mount of a shared volume's NFS server is not the user's.
-        .filter(
-            it ->
-                NfsClient.isMountOf(volume, it) || !it.mountPoint().endsWith("/exports/" + volume))
+        .filter(it ->
+            NfsClient.isMountOf(volume, it) || !it.mountPoint().endsWith("/exports/" + volume))
         .filter(it -> it.source().endsWith("/" + volume) || it.rootPath().endsWith("/" + volume))
         .toList();
   }

@@ -72,14 +72,13 @@ final class FileSystemGrowth {
                 .build());
     busy.add(volume);
     var _ =
-        outcome.whenComplete(
-            (_, failure) -> {
-              if (failure == null) {
-                filled.put(volume, bytes);
-                busy.remove(volume);
-              } else {
-                AFTER_FAILURE.execute(() -> busy.remove(volume));
-              }
-            });
+        outcome.whenComplete((_, failure) -> {
+          if (failure == null) {
+            filled.put(volume, bytes);
+            busy.remove(volume);
+          } else {
+            AFTER_FAILURE.execute(() -> busy.remove(volume));
+          }
+        });
   }
 }

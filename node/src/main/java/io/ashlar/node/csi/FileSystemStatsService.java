@@ -47,15 +47,14 @@ final class FileSystemStatsService extends FileSystemStatsGrpc.FileSystemStatsIm
     Map<VolumeId, MountEntry> found = new HashMap<>();
     mounts
         .byVolume(MountTable.read())
-        .forEach(
-            (volume, entries) -> {
-              if (wanted.contains(volume.value()) && responds(volume)) {
-                entries.stream()
-                    .filter(it -> mounts.isWritableFileSystem(volume, it))
-                    .findFirst()
-                    .ifPresent(it -> found.put(volume, it));
-              }
-            });
+        .forEach((volume, entries) -> {
+          if (wanted.contains(volume.value()) && responds(volume)) {
+            entries.stream()
+                .filter(it -> mounts.isWritableFileSystem(volume, it))
+                .findFirst()
+                .ifPresent(it -> found.put(volume, it));
+          }
+        });
     MeasureReply.Builder reply = MeasureReply.newBuilder();
     if (found.isEmpty()) {
       return reply.build();
@@ -66,12 +65,11 @@ final class FileSystemStatsService extends FileSystemStatsGrpc.FileSystemStatsIm
             found.values().stream().map(MountEntry::mountPoint).collect(Collectors.toSet()));
     // After an unmount, the path gives the figures of the host's file system.
     List<MountEntry> remaining = MountTable.read().entries();
-    found.forEach(
-        (volume, mount) -> {
-          if (remaining.contains(mount) && usage.containsKey(mount.mountPoint())) {
-            reply.putFileSystems(volume.value(), figures(usage.get(mount.mountPoint())));
-          }
-        });
+    found.forEach((volume, mount) -> {
+      if (remaining.contains(mount) && usage.containsKey(mount.mountPoint())) {
+        reply.putFileSystems(volume.value(), figures(usage.get(mount.mountPoint())));
+      }
+    });
     return reply.build();
   }
 

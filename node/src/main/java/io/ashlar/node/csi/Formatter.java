@@ -125,12 +125,11 @@ final class Formatter {
     String found =
         fileSystems
             .probe(attached.devicePath())
-            .orElseThrow(
-                () ->
-                    RefusedException.corrupt(
-                        volume,
-                        "it was formatted, but no file system is found on it; it is not formatted"
-                            + " again"));
+            .orElseThrow(() ->
+                RefusedException.corrupt(
+                    volume,
+                    "it was formatted, but no file system is found on it; it is not formatted"
+                        + " again"));
     if (!found.equals(use.kind().type())) {
       throw new RefusedException(
           Kind.WRONG_CONTENT, "volume %s holds %s, not %s", volume, found, use.kind().type());

@@ -107,10 +107,9 @@ final class Measuring {
   private AttachedVolume attached(VolumeId volume) {
     return attacher
         .find(volume)
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    Kind.UNREACHABLE, "the device of volume %s is not back yet", volume));
+        .orElseThrow(() ->
+            new RefusedException(
+                Kind.UNREACHABLE, "the device of volume %s is not back yet", volume));
   }
 
   /** The volume's mount at this path; a dead one is no better than none. */

@@ -241,22 +241,18 @@ final class MountFailures {
     expire(now);
     List<VolumeProblem> all = new ArrayList<>();
     corrupt.forEach((volume, failure) -> all.add(problem(volume, failure)));
-    mounts.forEach(
-        (volume, failure) -> {
-          boolean current = now - failure.millis <= RETRY_WINDOW.toMillis();
-          if (current
-              && failure.millis >= failure.reportedFromMillis
-              && !corrupt.containsKey(volume)) {
-            all.add(problem(volume, failure));
-          }
-        });
-    unmounts.forEach(
-        (volume, failure) -> {
-          if (now - failure.millis <= RETRY_WINDOW.toMillis()
-              && failure.millis >= failure.reportedFromMillis) {
-            all.add(problem(volume, failure));
-          }
-        });
+    mounts.forEach((volume, failure) -> {
+      boolean current = now - failure.millis <= RETRY_WINDOW.toMillis();
+      if (current && failure.millis >= failure.reportedFromMillis && !corrupt.containsKey(volume)) {
+        all.add(problem(volume, failure));
+      }
+    });
+    unmounts.forEach((volume, failure) -> {
+      if (now - failure.millis <= RETRY_WINDOW.toMillis()
+          && failure.millis >= failure.reportedFromMillis) {
+        all.add(problem(volume, failure));
+      }
+    });
     expansions.forEach((volume, failure) -> all.add(problem(volume, failure)));
     return all.subList(0, Math.min(all.size(), REPORTS_MAX));
   }

@@ -38,23 +38,21 @@ final class MountInspector {
   Map<MountEntry, MountFault> faults(Map<VolumeId, List<MountEntry>> byVolume) throws IOException {
     Map<MountEntry, MountFault> faults = new HashMap<>();
     List<MountEntry> fileSystems = new ArrayList<>();
-    byVolume.forEach(
-        (volume, entries) -> {
-          for (MountEntry entry : entries) {
-            if (hasLostDevice(volume, entry)) {
-              faults.put(entry, MountFault.DEVICE_LOST);
-            } else if (!mounts.isNode(volume, entry)) {
-              fileSystems.add(entry);
-            }
-          }
-        });
+    byVolume.forEach((volume, entries) -> {
+      for (MountEntry entry : entries) {
+        if (hasLostDevice(volume, entry)) {
+          faults.put(entry, MountFault.DEVICE_LOST);
+        } else if (!mounts.isNode(volume, entry)) {
+          fileSystems.add(entry);
+        }
+      }
+    });
     Set<String> shutDown = ShutdownProbe.shutDown(fileSystems);
     fileSystems.stream()
         .collect(Collectors.groupingBy(MountEntry::device))
-        .forEach(
-            (device, entries) ->
-                MountFault.ofFileSystem(entries, shutDown.contains(device))
-                    .ifPresent(fault -> entries.forEach(entry -> faults.put(entry, fault))));
+        .forEach((device, entries) ->
+            MountFault.ofFileSystem(entries, shutDown.contains(device))
+                .ifPresent(fault -> entries.forEach(entry -> faults.put(entry, fault))));
     return faults;
   }
 

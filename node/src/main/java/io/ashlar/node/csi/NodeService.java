@@ -349,10 +349,9 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     if (storageHealth.isPresent()) {
       types.add(RPC.Type.GET_STORAGE_HEALTH);
     }
-    types.forEach(
-        type ->
-            response.addCapabilities(
-                NodeServiceCapability.newBuilder().setRpc(RPC.newBuilder().setType(type))));
+    types.forEach(type ->
+        response.addCapabilities(
+            NodeServiceCapability.newBuilder().setRpc(RPC.newBuilder().setType(type))));
     observer.onNext(response.build());
     observer.onCompleted();
   }

@@ -35,15 +35,14 @@ final class PageCacheService extends PageCacheGrpc.PageCacheImplBase {
     var _ =
         tasks
             .enqueue(volume.value(), new Object(), () -> writeBack(volume, call))
-            .whenComplete(
-                (_, failure) -> {
-                  if (failure == null) {
-                    observer.onNext(SyncReply.getDefaultInstance());
-                    observer.onCompleted();
-                  } else {
-                    observer.onError(new StatusMapper().failure(failure).asException());
-                  }
-                });
+            .whenComplete((_, failure) -> {
+              if (failure == null) {
+                observer.onNext(SyncReply.getDefaultInstance());
+                observer.onCompleted();
+              } else {
+                observer.onError(new StatusMapper().failure(failure).asException());
+              }
+            });
   }
 
   /** Returns false if there was nothing to do. */

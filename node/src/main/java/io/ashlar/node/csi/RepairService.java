@@ -129,10 +129,8 @@ final class RepairService extends FileSystemRepairsGrpc.FileSystemRepairsImplBas
   private State repair(VolumeId volume, RepairRequest request, Job job) throws IOException {
     FileSystemKind kind =
         FileSystemKind.named(request.getFsType())
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "no tool repairs a file system of type " + request.getFsType()));
+            .orElseThrow(() ->
+                new IOException("no tool repairs a file system of type " + request.getFsType()));
     Map<String, String> secrets =
         request.getSecretsCount() > 0 ? request.getSecretsMap() : failures.secrets(volume);
     State state =

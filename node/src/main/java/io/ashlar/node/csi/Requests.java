@@ -99,12 +99,11 @@ final class Requests {
             : FileSystemKind.named(mount.getFsType());
     return new VolumeUse(
         false,
-        kind.orElseThrow(
-            () ->
-                new RefusedException(
-                    Kind.WRONG_STATE,
-                    "file system '%s' is not supported: ext4 or xfs",
-                    mount.getFsType())),
+        kind.orElseThrow(() ->
+            new RefusedException(
+                Kind.WRONG_STATE,
+                "file system '%s' is not supported: ext4 or xfs",
+                mount.getFsType())),
         mount.getMountFlagsList(),
         mode,
         false);

@@ -51,10 +51,9 @@ final class SharedMounts {
     Path target = Path.of(request.getTargetPath());
     MountEntry staged =
         at(volume, staging)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.WRONG_STATE, "volume %s is not staged at '%s'", volume, staging));
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.WRONG_STATE, "volume %s is not staged at '%s'", volume, staging));
     var _ = shares.endpoint(volume); // refuses a node that is no longer a client
     boolean readOnly = request.getReadonly() || staged.isReadOnly();
     Optional<MountEntry> published = at(volume, target);

@@ -220,13 +220,12 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
     try {
       shares
           .problem(new VolumeId(request.getVolumeId()))
-          .ifPresent(
-              problem ->
-                  health
-                      .addHealthStatusesBuilder()
-                      .setStatus(VolumeHealthErrorType.INACCESSIBLE)
-                      .setReason("NfsUnavailable")
-                      .setMessage(problem));
+          .ifPresent(problem ->
+              health
+                  .addHealthStatusesBuilder()
+                  .setStatus(VolumeHealthErrorType.INACCESSIBLE)
+                  .setReason("NfsUnavailable")
+                  .setMessage(problem));
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

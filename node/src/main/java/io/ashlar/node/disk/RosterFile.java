@@ -87,20 +87,19 @@ public final class RosterFile implements Roster, AutoCloseable {
    */
   @Override
   public void keep(Known next, Runnable done) {
-    writer.execute(
-        () -> {
-          Runnable then = done;
-          try {
-            keepNow(next);
-          } catch (IOException | RuntimeException failed) {
-            if (next.failed()) {
-              LOG.warn("event=failure_not_kept file={} reason=\"{}\"", file, failed.toString());
-            } else {
-              then = () -> refuse(failed);
-            }
-          }
-          loop.execute(then);
-        });
+    writer.execute(() -> {
+      Runnable then = done;
+      try {
+        keepNow(next);
+      } catch (IOException | RuntimeException failed) {
+        if (next.failed()) {
+          LOG.warn("event=failure_not_kept file={} reason=\"{}\"", file, failed.toString());
+        } else {
+          then = () -> refuse(failed);
+        }
+      }
+      loop.execute(then);
+    });
   }
 
   private void refuse(Exception failed) {

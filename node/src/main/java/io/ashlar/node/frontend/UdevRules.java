@@ -25,14 +25,13 @@ public record UdevRules(Path udevDir) {
   }
 
   public void install() {
-    change(
-        rulesDir -> {
-          Path partial = rulesDir.resolve(RULES + ".partial");
-          try (InputStream rules = UdevRules.class.getResourceAsStream(RULES)) {
-            Files.write(partial, rules.readAllBytes());
-          }
-          Files.move(partial, rulesDir.resolve(RULES), StandardCopyOption.ATOMIC_MOVE);
-        });
+    change(rulesDir -> {
+      Path partial = rulesDir.resolve(RULES + ".partial");
+      try (InputStream rules = UdevRules.class.getResourceAsStream(RULES)) {
+        Files.write(partial, rules.readAllBytes());
+      }
+      Files.move(partial, rulesDir.resolve(RULES), StandardCopyOption.ATOMIC_MOVE);
+    });
   }
 
   /** Marks a ublk disk as a volume, which sysfs does not tell. Call it before the disk appears. */

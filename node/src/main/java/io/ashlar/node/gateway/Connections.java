@@ -25,11 +25,10 @@ final class Connections {
 
   /** Returns once the channels whose condition has ended are closed. */
   void sweep() {
-    open.forEach(
-        (channel, allowed) -> {
-          if (!allowed.getAsBoolean()) {
-            channel.close().awaitUninterruptibly();
-          }
-        });
+    open.forEach((channel, allowed) -> {
+      if (!allowed.getAsBoolean()) {
+        channel.close().awaitUninterruptibly();
+      }
+    });
   }
 }

@@ -31,22 +31,19 @@ final class PeerLinks {
   /** Completes on the loop, once the server has accepted. */
   CompletableFuture<Channel> dial(EventLoop loop, String server, HostPort address, Hello hello) {
     return Sockets.whenConnected(Sockets.connect(loop, address.address()))
-        .thenCompose(
-            channel -> {
-              Sockets.closeWhenUnreachable(channel);
-              clientTls.ifPresent(
-                  tls ->
-                      channel
-                          .pipeline()
-                          .addLast(
-                              tls.get()
-                                  .newHandler(
-                                      channel.alloc(), TlsNames.node(server), address.port())));
-              guard(channel);
-              CompletableFuture<String> response = Handshake.receive(channel);
-              Handshake.send(channel, hello.line());
-              return response.thenApply(line -> requireAccepted(channel, line));
-            });
+        .thenCompose(channel -> {
+          Sockets.closeWhenUnreachable(channel);
+          clientTls.ifPresent(tls ->
+              channel
+                  .pipeline()
+                  .addLast(
+                      tls.get()
+                          .newHandler(channel.alloc(), TlsNames.node(server), address.port())));
+          guard(channel);
+          CompletableFuture<String> response = Handshake.receive(channel);
+          Handshake.send(channel, hello.line());
+          return response.thenApply(line -> requireAccepted(channel, line));
+        });
   }
 
   private static Channel requireAccepted(Channel channel, String response) {
@@ -64,17 +61,14 @@ final class PeerLinks {
     tls.ifPresent(channel.pipeline()::addLast);
     guard(channel);
     return Handshake.receive(channel)
-        .thenApply(
-            line ->
-                Hello.parse(line)
-                    .filter(
-                        hello ->
-                            tls.isEmpty()
-                                || Tls.peer(tls.get().engine().getSession())
-                                    .equals(Optional.of(TlsNames.node(hello.node()))))
-                    .orElseThrow(
-                        () ->
-                            new IllegalArgumentException(
-                                "invalid request, or another node's certificate")));
+        .thenApply(line ->
+            Hello.parse(line)
+                .filter(hello ->
+                    tls.isEmpty()
+                        || Tls.peer(tls.get().engine().getSession())
+                            .equals(Optional.of(TlsNames.node(hello.node()))))
+                .orElseThrow(() ->
+                    new IllegalArgumentException(
+                        "invalid request, or another node's certificate")));
   }
 }

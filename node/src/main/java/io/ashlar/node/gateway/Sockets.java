@@ -101,14 +101,13 @@ final class Sockets {
 
   static CompletableFuture<Channel> whenConnected(ChannelFuture connecting) {
     CompletableFuture<Channel> connected = new CompletableFuture<>();
-    connecting.addListener(
-        _ -> {
-          if (connecting.isSuccess()) {
-            connected.complete(connecting.channel());
-          } else {
-            connected.completeExceptionally(connecting.cause());
-          }
-        });
+    connecting.addListener(_ -> {
+      if (connecting.isSuccess()) {
+        connected.complete(connecting.channel());
+      } else {
+        connected.completeExceptionally(connecting.cause());
+      }
+    });
     return connected;
   }
 

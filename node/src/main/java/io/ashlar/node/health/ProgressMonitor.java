@@ -124,13 +124,12 @@ public final class ProgressMonitor implements HeartbeatListener {
     List<DependencyProblem> problems = new ArrayList<>();
     disks.values().stream().flatMap(DiskWatch::problems).forEach(problems::add);
     problems.addAll(dependencies.problems());
-    links.forEach(
-        (peer, link) -> {
-          link.slow.problem(peer.value(), "", now).ifPresent(problems::add);
-          if (now - link.seenNanos > LINK_RETENTION_NANOS && links.remove(peer, link)) {
-            metrics.forgetPeer(peer);
-          }
-        });
+    links.forEach((peer, link) -> {
+      link.slow.problem(peer.value(), "", now).ifPresent(problems::add);
+      if (now - link.seenNanos > LINK_RETENTION_NANOS && links.remove(peer, link)) {
+        metrics.forgetPeer(peer);
+      }
+    });
     problems.stream()
         .limit(REPORTS_MAX)
         .map(ProgressMonitor::report)

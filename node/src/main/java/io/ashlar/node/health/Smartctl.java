@@ -68,15 +68,14 @@ final class Smartctl {
     }
     SmartHealth.Builder worst = SmartHealth.newBuilder();
     List<String> warnings = new ArrayList<>();
-    disks.forEach(
-        (disk, health) -> {
-          if (!health.getWarning().isEmpty()) {
-            warnings.add((named ? disk + ": " : "") + health.getWarning());
-          }
-          if (health.hasWearPercent()) {
-            worst.setWearPercent(Math.max(worst.getWearPercent(), health.getWearPercent()));
-          }
-        });
+    disks.forEach((disk, health) -> {
+      if (!health.getWarning().isEmpty()) {
+        warnings.add((named ? disk + ": " : "") + health.getWarning());
+      }
+      if (health.hasWearPercent()) {
+        worst.setWearPercent(Math.max(worst.getWearPercent(), health.getWearPercent()));
+      }
+    });
     return Optional.of(worst.setWarning(String.join("; ", warnings)).build());
   }
 

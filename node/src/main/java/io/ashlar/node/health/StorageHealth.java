@@ -45,13 +45,12 @@ record StorageHealth(
       degraded.put("PeersUnreachable", "the node reaches no other node's replication port");
     }
     NodeGetStorageHealthResponse.Builder response = NodeGetStorageHealthResponse.newBuilder();
-    degraded.forEach(
-        (reason, message) ->
-            response
-                .addBackendHealthBuilder()
-                .setStatus(StorageHealthErrorType.STORAGE_DEGRADED)
-                .setReason(reason)
-                .setMessage(Ascii.truncate(message, MESSAGE_CHARS_MAX, "...")));
+    degraded.forEach((reason, message) ->
+        response
+            .addBackendHealthBuilder()
+            .setStatus(StorageHealthErrorType.STORAGE_DEGRADED)
+            .setReason(reason)
+            .setMessage(Ascii.truncate(message, MESSAGE_CHARS_MAX, "...")));
     if (workingDisks == 0 && !network.getReachesPeer() && (isolated || lostDisks > 0)) {
       response
           .addBackendHealthBuilder()

@@ -137,14 +137,13 @@ public final class TargetMain implements Callable<Integer> {
         Thread.ofPlatform()
             .name("requests")
             .daemon()
-            .start(
-                () -> {
-                  try {
-                    relay.run(tgtd);
-                  } finally {
-                    connections.release();
-                  }
-                });
+            .start(() -> {
+              try {
+                relay.run(tgtd);
+              } finally {
+                connections.release();
+              }
+            });
       }
     } catch (IOException closed) {
       LOG.info("event=portal_closed reason=\"{}\"", closed.getMessage());

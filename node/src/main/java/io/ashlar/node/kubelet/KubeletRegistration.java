@@ -121,11 +121,10 @@ public final class KubeletRegistration implements AutoCloseable {
   @Override
   public void close() {
     Future<?> withdrawn =
-        attempts.submit(
-            () -> {
-              cancelOffer();
-              withdraw();
-            });
+        attempts.submit(() -> {
+          cancelOffer();
+          withdraw();
+        });
     try {
       withdrawn.get();
     } catch (ExecutionException failed) {

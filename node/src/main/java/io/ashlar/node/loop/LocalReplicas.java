@@ -58,12 +58,11 @@ public final class LocalReplicas {
 
   public Optional<Pool> withReplica(VolumeId volume, long incarnation) {
     return pools.stream()
-        .filter(
-            it ->
-                it.replicas
-                    .published(volume)
-                    .filter(meta -> meta.incarnation() == incarnation)
-                    .isPresent())
+        .filter(it ->
+            it.replicas
+                .published(volume)
+                .filter(meta -> meta.incarnation() == incarnation)
+                .isPresent())
         .findFirst();
   }
 

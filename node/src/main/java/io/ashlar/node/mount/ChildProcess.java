@@ -201,14 +201,13 @@ public final class ChildProcess {
     return Thread.ofPlatform()
         .name("child-" + command.getFirst())
         .daemon()
-        .start(
-            () -> {
-              try (stream) {
-                reader.read(stream);
-              } catch (IOException closed) {
-                log.debug("output of a child ended command={}", command, closed);
-              }
-            });
+        .start(() -> {
+          try (stream) {
+            reader.read(stream);
+          } catch (IOException closed) {
+            log.debug("output of a child ended command={}", command, closed);
+          }
+        });
   }
 
   private static void copy(InputStream from, ByteArrayOutputStream to) throws IOException {

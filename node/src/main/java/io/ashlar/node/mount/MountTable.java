@@ -43,9 +43,8 @@ public record MountTable(List<MountEntry> entries) {
   /** The innermost mount that contains this real path. */
   public Optional<MountEntry> containing(String path) {
     return entries.stream()
-        .filter(
-            entry ->
-                entry.mountPoint().equals("/") || (path + "/").startsWith(entry.mountPoint() + "/"))
+        .filter(entry ->
+            entry.mountPoint().equals("/") || (path + "/").startsWith(entry.mountPoint() + "/"))
         .reduce((a, b) -> b.mountPoint().length() >= a.mountPoint().length() ? b : a);
   }
 

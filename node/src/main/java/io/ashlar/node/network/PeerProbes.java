@@ -53,11 +53,8 @@ final class PeerProbes {
     Map<NodeAddress, CompletableFuture<ProbeResult>> probes = new HashMap<>();
     Stream.concat(next(nodes).stream(), watched())
         .forEach(peer -> probes.put(peer, prober.probe(peer.getReplicationAddress())));
-    probes.forEach(
-        (peer, probe) ->
-            histories
-                .computeIfAbsent(peer, _ -> new LinkHistory())
-                .add(probe.join(), clock.nanos()));
+    probes.forEach((peer, probe) ->
+        histories.computeIfAbsent(peer, _ -> new LinkHistory()).add(probe.join(), clock.nanos()));
 
     NetworkReport.Builder report =
         NetworkReport.newBuilder()

@@ -77,7 +77,7 @@ public record DeclaredDisks(
         problems.add(refused.getMessage());
       }
     }
-    return problems;
+    return List.copyOf(problems);
   }
 
   /**

@@ -96,13 +96,12 @@ public final class DiskChanges {
   // ---- list
 
   public List<View> list() throws InterruptedException {
-    return onLoop(
-        () -> {
-          List<View> all = new ArrayList<>();
-          disks.all().forEach(disk -> all.add(view(disk)));
-          disks.leftOut().forEach(disk -> all.add(view(disk)));
-          return all;
-        });
+    return onLoop(() -> {
+      List<View> all = new ArrayList<>();
+      disks.all().forEach(disk -> all.add(view(disk)));
+      disks.leftOut().forEach(disk -> all.add(view(disk)));
+      return all;
+    });
   }
 
   private static View view(LeftOutDisk disk) {
@@ -162,31 +161,30 @@ public final class DiskChanges {
     if (fileBytes != 0) {
       refuseAs(Kind.INVALID, () -> DiskSettings.requireSize("a file", fileBytes));
     }
-    return oneAtATime(
-        () -> {
-          int count = onLoop(() -> disks.pool().size());
-          if (count >= DiskPool.DISKS_MAX) {
-            throw new DiskRefusal(
-                Kind.WRONG_STATE,
-                "the node has the maximum of %s disks in this class: remove one first",
-                count);
-          }
-          Optional<DiskLabel> own = protectOwnDisk(path, erase);
-          if (onLoop(disks::awaitsDisks)) {
-            throw new DiskRefusal(
-                Kind.WRONG_STATE,
-                "no disk of this class could be opened: reattach those that \"ashlar disk list\""
-                    + " shows as left out and restart the daemon, or remove them first if they are"
-                    + " lost");
-          }
-          DiskOpener.Ready ready =
-              openNew(new NewDiskOpener.Request(path, fileBytes, erase), count + 1);
-          View added = addToPool(ready);
-          if (erase && own.isPresent() && !isStale(own.get())) {
-            forgetMissing(own.get().identity().diskId());
-          }
-          return added;
-        });
+    return oneAtATime(() -> {
+      int count = onLoop(() -> disks.pool().size());
+      if (count >= DiskPool.DISKS_MAX) {
+        throw new DiskRefusal(
+            Kind.WRONG_STATE,
+            "the node has the maximum of %s disks in this class: remove one first",
+            count);
+      }
+      Optional<DiskLabel> own = protectOwnDisk(path, erase);
+      if (onLoop(disks::awaitsDisks)) {
+        throw new DiskRefusal(
+            Kind.WRONG_STATE,
+            "no disk of this class could be opened: reattach those that \"ashlar disk list\""
+                + " shows as left out and restart the daemon, or remove them first if they are"
+                + " lost");
+      }
+      DiskOpener.Ready ready =
+          openNew(new NewDiskOpener.Request(path, fileBytes, erase), count + 1);
+      View added = addToPool(ready);
+      if (erase && own.isPresent() && !isStale(own.get())) {
+        forgetMissing(own.get().identity().diskId());
+      }
+      return added;
+    });
   }
 
   /** The class of the disk at this path, if it is one of this node's. */
@@ -298,11 +296,10 @@ public final class DiskChanges {
     persistAddition(disk);
     halfRemoved.remove(disk.id());
     Result result =
-        awaitOnLoop(
-            done -> {
-              ready.timers().release();
-              disks.pool().add(disk.store(), done::complete);
-            });
+        awaitOnLoop(done -> {
+          ready.timers().release();
+          disks.pool().add(disk.store(), done::complete);
+        });
     if (result != Result.OK) {
       persist(now -> now.forgetting(disk.id()));
       throw new DiskRefusal(
@@ -313,11 +310,10 @@ public final class DiskChanges {
     DiskHistory.Entry entry = history.opened(disk, List.of(disk.path()));
     history.change(now -> now.with(disk.id(), entry));
     LOG.info("event=disk_added disk={} path={}", disk.name(), disk.path());
-    return onLoop(
-        () -> {
-          disks.add(disk);
-          return view(disk);
-        });
+    return onLoop(() -> {
+      disks.add(disk);
+      return view(disk);
+    });
   }
 
   private static boolean closeIfNotEmpty(DiskOpener.Ready ready) {
@@ -336,11 +332,10 @@ public final class DiskChanges {
     try {
       persist(now -> now.adding(disk.id(), disk.path()));
     } catch (DiskRefusal notKept) {
-      onLoop(
-          () -> {
-            disk.store().close();
-            return null;
-          });
+      onLoop(() -> {
+        disk.store().close();
+        return null;
+      });
       throw notKept;
     }
   }
@@ -364,15 +359,14 @@ public final class DiskChanges {
     }
     persist(now -> now.draining(id, drain));
     LOG.info("event={} disk={}", drain ? "drain_ordered" : "drain_cancelled", NodeDisk.name(id));
-    return onLoop(
-        () -> {
-          if (drain) {
-            drains.begin(id);
-          } else {
-            drains.cancel(id);
-          }
-          return view(disk);
-        });
+    return onLoop(() -> {
+      if (drain) {
+        drains.begin(id);
+      } else {
+        drains.cancel(id);
+      }
+      return view(disk);
+    });
   }
 
   /** Resumes persisted drains. Loop thread only. */
@@ -399,12 +393,11 @@ public final class DiskChanges {
           NodeDisk.name(id));
     }
     Optional<NodeDisk> disk = onLoop(() -> disks.find(id));
-    return disk.orElseThrow(
-        () ->
-            new DiskRefusal(
-                Kind.UNKNOWN_DISK,
-                "this node has no disk %s: see \"ashlar disk list\"",
-                NodeDisk.name(id)));
+    return disk.orElseThrow(() ->
+        new DiskRefusal(
+            Kind.UNKNOWN_DISK,
+            "this node has no disk %s: see \"ashlar disk list\"",
+            NodeDisk.name(id)));
   }
 
   // ---- remove
@@ -418,13 +411,12 @@ public final class DiskChanges {
    * @param evenLast whether the last disk may go if the pool has no replica
    */
   public void remove(long id, boolean evenLast) throws DiskRefusal, InterruptedException {
-    oneAtATime(
-        () -> {
-          if (!forgetMissing(id)) {
-            removePresent(id, evenLast);
-          }
-          return null;
-        });
+    oneAtATime(() -> {
+      if (!forgetMissing(id)) {
+        removePresent(id, evenLast);
+      }
+      return null;
+    });
   }
 
   private void removePresent(long id, boolean evenLast) throws DiskRefusal, InterruptedException {
@@ -447,11 +439,10 @@ public final class DiskChanges {
     persist(now -> now.removing(id, missing.get().path()));
     history.forget(id);
     LOG.info("event=disk_removed disk={} path={}", NodeDisk.name(id), missing.get().path());
-    return onLoop(
-        () -> {
-          disks.forgetMissing(id);
-          return true;
-        });
+    return onLoop(() -> {
+      disks.forgetMissing(id);
+      return true;
+    });
   }
 
   private void removeFromPool(NodeDisk disk, boolean evenLast)
@@ -463,14 +454,13 @@ public final class DiskChanges {
       throw new DiskRefusal(Kind.WRONG_STATE, "%s", hindrance.get());
     }
     Result result =
-        awaitOnLoop(
-            done -> {
-              if (last) {
-                disks.pool().removeLast(id, done::complete);
-              } else {
-                disks.pool().remove(id, done::complete);
-              }
-            });
+        awaitOnLoop(done -> {
+          if (last) {
+            disks.pool().removeLast(id, done::complete);
+          } else {
+            disks.pool().remove(id, done::complete);
+          }
+        });
     if (result != Result.OK) {
       onLoop(() -> restoreDrainState(id));
       throw new DiskRefusal(
@@ -479,12 +469,11 @@ public final class DiskChanges {
           NodeDisk.name(id));
     }
     halfRemoved.put(id, disk);
-    onLoop(
-        () -> {
-          disks.remove(disk);
-          drains.forget(id);
-          return null;
-        });
+    onLoop(() -> {
+      disks.remove(disk);
+      drains.forget(id);
+      return null;
+    });
   }
 
   /** Restores the disk's drain state after a failed removal. */

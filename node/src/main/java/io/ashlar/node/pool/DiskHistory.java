@@ -79,15 +79,14 @@ record DiskHistory(Map<Long, Entry> disks, Optional<String> filter) {
 
   byte[] encode() {
     List<String> lines = new ArrayList<>();
-    disks.forEach(
-        (id, entry) -> {
-          if (isStorable(entry.last)) {
-            lines.add("disk %016x %s %s".formatted(id, entry.generation, entry.last));
-            entry.names.stream()
-                .filter(DiskHistory::isStorable)
-                .forEach(name -> lines.add("name %016x %s".formatted(id, name)));
-          }
-        });
+    disks.forEach((id, entry) -> {
+      if (isStorable(entry.last)) {
+        lines.add("disk %016x %s %s".formatted(id, entry.generation, entry.last));
+        entry.names.stream()
+            .filter(DiskHistory::isStorable)
+            .forEach(name -> lines.add("name %016x %s".formatted(id, name)));
+      }
+    });
     filter.ifPresent(text -> lines.add("filter " + text));
     return CheckedLines.write(HEAD, lines);
   }

@@ -270,12 +270,11 @@ final class DiskLocator {
 
   private String whyMissing(long id, List<Path> names) {
     return Optional.ofNullable(doubts.get(id))
-        .or(
-            () ->
-                known
-                    .lastPath(id)
-                    .or(() -> names.stream().findFirst())
-                    .map(path -> path + " " + look(path).what()))
+        .or(() ->
+            known
+                .lastPath(id)
+                .or(() -> names.stream().findFirst())
+                .map(path -> path + " " + look(path).what()))
         .orElse("no device has its id");
   }
 
@@ -289,13 +288,12 @@ final class DiskLocator {
     }
     boolean replacement = there.kind() == Kind.BLANK || there.kind() == Kind.ABSENT;
     return names.entrySet().stream()
-        .anyMatch(
-            disk -> {
-              long id = disk.getKey();
-              boolean named =
-                  isAmong(there.path(), disk.getValue())
-                      || (!found.containsKey(id) && isAmong(there.path(), known.names(id)));
-              return named && (!replacement || found.containsKey(id) || known.isExpected(id));
-            });
+        .anyMatch(disk -> {
+          long id = disk.getKey();
+          boolean named =
+              isAmong(there.path(), disk.getValue())
+                  || (!found.containsKey(id) && isAmong(there.path(), known.names(id)));
+          return named && (!replacement || found.containsKey(id) || known.isExpected(id));
+        });
   }
 }

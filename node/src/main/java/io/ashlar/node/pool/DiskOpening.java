@@ -182,13 +182,12 @@ public final class DiskOpening {
     Optional<String> known =
         owner
             .classOf(Sighting.at(path))
-            .or(
-                () ->
-                    Stream.concat(
-                            all.stream().filter(it -> !it.plan.fresh().contains(path)),
-                            all.stream().filter(it -> it.files.hadName(path)))
-                        .map(it -> it.owner.pool())
-                        .findFirst());
+            .or(() ->
+                Stream.concat(
+                        all.stream().filter(it -> !it.plan.fresh().contains(path)),
+                        all.stream().filter(it -> it.files.hadName(path)))
+                    .map(it -> it.owner.pool())
+                    .findFirst());
     return known.isPresent() ? known.get() : settings.classOf(path, settings.files().newBytes());
   }
 
@@ -382,12 +381,11 @@ public final class DiskOpening {
     }
     int count = checks.size();
     Map<Path, Opening<Optional<Ready>>> opening = new LinkedHashMap<>();
-    checks.forEach(
-        (path, wanted) ->
-            opening.put(
-                path,
-                Opening.begin(
-                    "opening-" + path.getFileName(), () -> opener.open(path, count, wanted))));
+    checks.forEach((path, wanted) ->
+        opening.put(
+            path,
+            Opening.begin(
+                "opening-" + path.getFileName(), () -> opener.open(path, count, wanted))));
     Optional<DiskInUseException> inUse = Optional.empty();
     for (Map.Entry<Path, Opening<Optional<Ready>>> each : opening.entrySet()) {
       try {
@@ -424,13 +422,12 @@ public final class DiskOpening {
       throws IOException {
     Optional<Long> removed =
         disk.found().map(DiskIdentity::diskId).filter(orders.removed()::containsKey);
-    removed.ifPresent(
-        id ->
-            LOG.info(
-                "event=disk_not_used disk={} path={}: it was removed; \"ashlar disk add\" reuses"
-                    + " it",
-                NodeDisk.name(id),
-                path));
+    removed.ifPresent(id ->
+        LOG.info(
+            "event=disk_not_used disk={} path={}: it was removed; \"ashlar disk add\" reuses"
+                + " it",
+            NodeDisk.name(id),
+            path));
     return removed.isEmpty();
   }
 }

@@ -24,9 +24,8 @@ record DiskReport(Plan plan, KnownDisks known, Map<Path, IOException> failures) 
   List<LeftOutDisk> leftOut() {
     List<LeftOutDisk> all = new ArrayList<>();
     plan.missing()
-        .forEach(
-            (id, reason) ->
-                all.add(new LeftOutDisk(Optional.of(id), lastPath(id), "missing: " + reason)));
+        .forEach((id, reason) ->
+            all.add(new LeftOutDisk(Optional.of(id), lastPath(id), "missing: " + reason)));
     failures.forEach(
         (path, failed) -> all.add(new LeftOutDisk(idAt(path), path, Remedies.explain(failed))));
     for (Sighting stranger : plan.strangers()) {
@@ -62,18 +61,13 @@ record DiskReport(Plan plan, KnownDisks known, Map<Path, IOException> failures) 
 
   void log() {
     plan.found()
-        .forEach(
-            (id, path) ->
-                known
-                    .lastPath(id)
-                    .filter(last -> !Sighting.key(last).equals(Sighting.key(path)))
-                    .ifPresent(
-                        last ->
-                            LOG.info(
-                                "event=disk_moved disk={} from={} to={}",
-                                NodeDisk.name(id),
-                                last,
-                                path)));
+        .forEach((id, path) ->
+            known
+                .lastPath(id)
+                .filter(last -> !Sighting.key(last).equals(Sighting.key(path)))
+                .ifPresent(last ->
+                    LOG.info(
+                        "event=disk_moved disk={} from={} to={}", NodeDisk.name(id), last, path)));
     for (LeftOutDisk disk : leftOut()) {
       LOG.error(
           "event=disk_left_out path={} disk={} reason=\"{}\"",

@@ -77,12 +77,10 @@ record DiskSearch(DeviceList devices) {
             () -> Sighting.at(path),
             task -> Thread.ofPlatform().name("disk-search").daemon().start(task))
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(
-            failed -> {
-              LOG.warn("event=disk_search_skipped path={} reason=\"{}\"", path, failed.toString());
-              return new Sighting(
-                  path, Sighting.Kind.UNUSABLE, Optional.empty(), "does not respond");
-            });
+        .exceptionally(failed -> {
+          LOG.warn("event=disk_search_skipped path={} reason=\"{}\"", path, failed.toString());
+          return new Sighting(path, Sighting.Kind.UNUSABLE, Optional.empty(), "does not respond");
+        });
   }
 
   private static List<Path> filesIn(Path folder) {

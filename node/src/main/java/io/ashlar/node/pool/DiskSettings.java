@@ -90,9 +90,8 @@ public record DiskSettings(
 
   private static Map<Path, DiskIdentity> identities(List<Sighting> sightings) {
     Map<Path, DiskIdentity> found = new LinkedHashMap<>();
-    sightings.forEach(
-        it ->
-            it.label().ifPresent(label -> found.put(it.path().toAbsolutePath(), label.identity())));
+    sightings.forEach(it ->
+        it.label().ifPresent(label -> found.put(it.path().toAbsolutePath(), label.identity())));
     return found;
   }
 

@@ -122,13 +122,12 @@ final class DepthSearch<V> {
   private double gainOverPrevious(Map<V, Load> loads, double deepest) {
     DoubleSummaryStatistics shallow = new DoubleSummaryStatistics();
     DoubleSummaryStatistics deep = new DoubleSummaryStatistics();
-    loads.forEach(
-        (volume, load) -> {
-          Load before = previous.get(volume);
-          if (before != null) {
-            (isShallow(load, deepest) ? shallow : deep).accept(Math.log(load.rate / before.rate));
-          }
-        });
+    loads.forEach((volume, load) -> {
+      Load before = previous.get(volume);
+      if (before != null) {
+        (isShallow(load, deepest) ? shallow : deep).accept(Math.log(load.rate / before.rate));
+      }
+    });
     return SHALLOW_WEIGHT * shallow.getAverage() + deep.getAverage();
   }
 }

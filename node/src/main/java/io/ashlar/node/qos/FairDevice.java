@@ -95,11 +95,10 @@ public final class FairDevice implements BlockDevice {
     inFlight += units;
     device.submit(
         session,
-        request.withCompletion(
-            (status, data) -> {
-              finished(units);
-              request.completion().done(status, data);
-            }));
+        request.withCompletion((status, data) -> {
+          finished(units);
+          request.completion().done(status, data);
+        }));
   }
 
   private void finished(long units) {

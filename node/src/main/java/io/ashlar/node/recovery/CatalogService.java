@@ -81,16 +81,14 @@ public final class CatalogService extends CatalogGrpc.CatalogImplBase implements
 
   private <T> void serve(StreamObserver<T> observer, Request<T> request) {
     Future<?> task =
-        thread.submit(
-            () -> {
-              try {
-                observer.onNext(request.run());
-                observer.onCompleted();
-              } catch (IOException | RuntimeException failed) {
-                observer.onError(
-                    Status.INTERNAL.withDescription(failed.getMessage()).asException());
-              }
-            });
+        thread.submit(() -> {
+          try {
+            observer.onNext(request.run());
+            observer.onCompleted();
+          } catch (IOException | RuntimeException failed) {
+            observer.onError(Status.INTERNAL.withDescription(failed.getMessage()).asException());
+          }
+        });
     // Retries must not pile up behind a stalled disk.
     Context.current().addListener(_ -> task.cancel(false), Runnable::run);
   }

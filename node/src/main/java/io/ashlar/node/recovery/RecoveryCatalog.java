@@ -85,17 +85,16 @@ final class RecoveryCatalog implements AutoCloseable {
         release(id);
       }
     }
-    disks.forEach(
-        (id, path) -> {
-          try {
-            if (!areas.containsKey(id)) {
-              load(id, path);
-            }
-          } catch (IOException failed) {
-            release(id);
-            warn(id, failed);
-          }
-        });
+    disks.forEach((id, path) -> {
+      try {
+        if (!areas.containsKey(id)) {
+          load(id, path);
+        }
+      } catch (IOException failed) {
+        release(id);
+        warn(id, failed);
+      }
+    });
   }
 
   private void load(long diskId, Path path) throws IOException {

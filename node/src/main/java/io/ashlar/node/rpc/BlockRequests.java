@@ -60,11 +60,10 @@ final class BlockRequests {
           Optional<ReplicaStore> store = trustedStore(replicas, request.getVolumeId());
           Optional<Snapshot> base =
               store
-                  .flatMap(
-                      its ->
-                          its.snapshots().stream()
-                              .filter(each -> each.number() == request.getBaseSnapshot())
-                              .findFirst())
+                  .flatMap(its ->
+                      its.snapshots().stream()
+                          .filter(each -> each.number() == request.getBaseSnapshot())
+                          .findFirst())
                   .or(() -> deletedBase(request));
           if (store.isEmpty() || (request.getBaseSnapshot() != 0 && base.isEmpty())) {
             listed(observer, Optional.empty());

@@ -51,11 +51,10 @@ final class CoordinatorRequests {
             return;
           }
           home.loop()
-              .execute(
-                  () -> {
-                    home.openForRepair(volume);
-                    respond(observer, OpenCoordinatorReply.getDefaultInstance());
-                  });
+              .execute(() -> {
+                home.openForRepair(volume);
+                respond(observer, OpenCoordinatorReply.getDefaultInstance());
+              });
         });
   }
 
@@ -168,13 +167,12 @@ final class CoordinatorRequests {
           VolumeStatusReply.Builder reply = VolumeStatusReply.newBuilder();
           coordinators
               .find(new VolumeId(request.getVolumeId()))
-              .ifPresent(
-                  it -> {
-                    reply.setCoordinatorHere(true).setState(it.state().name());
-                    it.machine().lastVersion().ifPresent(reply::setLastVersion);
-                    reply.setMessage(it.machine().waitingFor());
-                    it.machine().progress().ifPresent(at -> reply.addResyncs(progress(at)));
-                  });
+              .ifPresent(it -> {
+                reply.setCoordinatorHere(true).setState(it.state().name());
+                it.machine().lastVersion().ifPresent(reply::setLastVersion);
+                reply.setMessage(it.machine().waitingFor());
+                it.machine().progress().ifPresent(at -> reply.addResyncs(progress(at)));
+              });
           respond(observer, reply.build());
         });
   }

@@ -162,19 +162,17 @@ final class ReplicaRequests {
     var _ =
         inventory
             .list(request)
-            .thenCompose(
-                reply ->
-                    request.getDetailed()
-                        ? withCoordinators(reply)
-                        : CompletableFuture.completedFuture(reply))
-            .whenComplete(
-                (reply, failure) -> {
-                  if (failure == null) {
-                    respond(observer, reply.build());
-                  } else {
-                    observer.onError(failure);
-                  }
-                });
+            .thenCompose(reply ->
+                request.getDetailed()
+                    ? withCoordinators(reply)
+                    : CompletableFuture.completedFuture(reply))
+            .whenComplete((reply, failure) -> {
+              if (failure == null) {
+                respond(observer, reply.build());
+              } else {
+                observer.onError(failure);
+              }
+            });
   }
 
   private CompletableFuture<ListReplicasReply.Builder> withCoordinators(
@@ -188,11 +186,10 @@ final class ReplicaRequests {
         .machine()
         .view()
         .filter(view -> view.membership().names(coordinator.self().instance()))
-        .ifPresent(
-            view ->
-                to.addCoordinatorsBuilder()
-                    .setVolumeId(view.volume().value())
-                    .setMembership(MembershipMapping.message(view.membership())));
+        .ifPresent(view ->
+            to.addCoordinatorsBuilder()
+                .setVolumeId(view.volume().value())
+                .setMembership(MembershipMapping.message(view.membership())));
   }
 
   void fence(FenceRequest request, StreamObserver<FenceReply> observer) {

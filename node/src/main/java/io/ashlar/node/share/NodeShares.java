@@ -80,11 +80,10 @@ public final class NodeShares implements AutoCloseable {
     PlanFile plan = currentPlan(volume);
     ShareClient client =
         plan.client()
-            .orElseThrow(
-                () ->
-                    Status.FAILED_PRECONDITION
-                        .withDescription("volume " + volume + " is not published on node " + node)
-                        .asRuntimeException());
+            .orElseThrow(() ->
+                Status.FAILED_PRECONDITION
+                    .withDescription("volume " + volume + " is not published on node " + node)
+                    .asRuntimeException());
     if (!plan.await(
         GATEWAY_TIMEOUT,
         status ->

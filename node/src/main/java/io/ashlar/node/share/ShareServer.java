@@ -55,21 +55,20 @@ final class ShareServer {
     Thread.ofPlatform()
         .name("share-server")
         .daemon()
-        .start(
-            () -> {
-              try {
-                converge(secrets);
-                problem = "";
-              } catch (IOException | RuntimeException failed) {
-                String reason = Objects.requireNonNullElse(failed.getMessage(), failed.toString());
-                if (!reason.equals(problem)) {
-                  log.warn("event=export_failed volume={} reason=\"{}\"", volume, reason);
-                }
-                problem = reason;
-              } finally {
-                busy.set(false);
-              }
-            });
+        .start(() -> {
+          try {
+            converge(secrets);
+            problem = "";
+          } catch (IOException | RuntimeException failed) {
+            String reason = Objects.requireNonNullElse(failed.getMessage(), failed.toString());
+            if (!reason.equals(problem)) {
+              log.warn("event=export_failed volume={} reason=\"{}\"", volume, reason);
+            }
+            problem = reason;
+          } finally {
+            busy.set(false);
+          }
+        });
   }
 
   private void converge(Map<String, String> secrets) throws IOException {

@@ -118,12 +118,8 @@ public record NodeTrust(
     KeptTrust.Builder kept = KeptTrust.newBuilder().setRetired(Pem.of(retired));
     TrustUpdate.Builder known =
         kept.getKnownBuilder().setGeneration(generation).setAuthorities(Pem.of(learned));
-    revocations.forEach(
-        (name, start) ->
-            known
-                .addRevocationsBuilder()
-                .setName(name)
-                .setNotBeforeSeconds(start.getEpochSecond()));
+    revocations.forEach((name, start) ->
+        known.addRevocationsBuilder().setName(name).setNotBeforeSeconds(start.getEpochSecond()));
     PrivateFiles.replace(stateDir.resolve(FILE), kept.build().toByteArray());
   }
 }

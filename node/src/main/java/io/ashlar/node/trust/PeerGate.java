@@ -134,13 +134,12 @@ public final class PeerGate implements ReplicaGate, AutoCloseable {
           .collect(
               Collectors.groupingBy(
                   it -> it.volume().value(), Collectors.mapping(Visit::peer, Collectors.toSet())))
-          .forEach(
-              (volume, names) -> {
-                request
-                    .getWaitingBuilder()
-                    .putVolumes(volume, PeerNames.newBuilder().addAllNames(names).build());
-                request.getKnownBuilder().putVolumes(volume, peersOf(volume));
-              });
+          .forEach((volume, names) -> {
+            request
+                .getWaitingBuilder()
+                .putVolumes(volume, PeerNames.newBuilder().addAllNames(names).build());
+            request.getKnownBuilder().putVolumes(volume, peersOf(volume));
+          });
     }
     if (!visits.isEmpty()) {
       apply(controller.apply(request.build()), visits);

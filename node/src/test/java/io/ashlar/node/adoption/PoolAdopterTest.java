@@ -65,13 +65,12 @@ final class PoolAdopterTest {
     copy(two, "shelf/early");
     create("vol-2");
     onLoop(pool::positions)
-        .forEach(
-            (id, lsn) ->
-                request.addDisks(
-                    PoolDisk.newBuilder()
-                        .setId(id)
-                        .setPool("default")
-                        .setDurableLsn(lsn.orElseThrow())));
+        .forEach((id, lsn) ->
+            request.addDisks(
+                PoolDisk.newBuilder()
+                    .setId(id)
+                    .setPool("default")
+                    .setDurableLsn(lsn.orElseThrow())));
     stop();
   }
 
@@ -202,12 +201,11 @@ final class PoolAdopterTest {
       HandoverFile file =
           new HandoverFile(
               List.of("n" + random.nextInt()),
-              Stream.generate(
-                      () ->
-                          new HandoverFile.Entry(
-                              random.nextLong(),
-                              random.nextLong(Long.MAX_VALUE),
-                              Path.of("/dev/a b " + random.nextInt())))
+              Stream.generate(() ->
+                      new HandoverFile.Entry(
+                          random.nextLong(),
+                          random.nextLong(Long.MAX_VALUE),
+                          Path.of("/dev/a b " + random.nextInt())))
                   .limit(random.nextInt(1, 15))
                   .toList());
       byte[] bytes = file.encode();

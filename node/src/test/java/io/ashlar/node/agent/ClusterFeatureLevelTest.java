@@ -74,11 +74,10 @@ final class ClusterFeatureLevelTest {
     Path file = Files.writeString(dir.resolve("level"), "5\n");
     ClusterFeatureLevel level = new ClusterFeatureLevel(file);
     FutureTask<Integer> opening =
-        new FutureTask<>(
-            () -> {
-              level.awaitSufficient();
-              return level.current();
-            });
+        new FutureTask<>(() -> {
+          level.awaitSufficient();
+          return level.current();
+        });
     Thread.startVirtualThread(opening);
     level.raiseTo(FeatureLevel.MINIMUM - 1);
     assertThat(level.isSufficient()).isFalse();

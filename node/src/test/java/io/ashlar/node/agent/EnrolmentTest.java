@@ -183,16 +183,15 @@ final class EnrolmentTest {
     try (Enrolment enrolment = enrol("n1")) {
       awaitIssued(2);
       age = Duration.ofDays(1);
-      await(
-          () ->
-              enrolment
-                  .tls()
-                  .identity()
-                  .chain()
-                  .getFirst()
-                  .getNotBefore()
-                  .toInstant()
-                  .isBefore(Instant.now()));
+      await(() ->
+          enrolment
+              .tls()
+              .identity()
+              .chain()
+              .getFirst()
+              .getNotBefore()
+              .toInstant()
+              .isBefore(Instant.now()));
       assertThat(issued).hasValueGreaterThan(2);
     }
   }

@@ -217,11 +217,10 @@ final class AttachmentsTest {
   @Test
   void aVolumeThatIsDetachedWhileItsCoordinatorIsReplacedStaysClosed() throws Exception {
     attachWithoutDevice();
-    node.onLoop(
-        () -> {
-          coordinators.find(VOLUME).orElseThrow().abandon("as if it was fenced");
-          return null;
-        });
+    node.onLoop(() -> {
+      coordinators.find(VOLUME).orElseThrow().abandon("as if it was fenced");
+      return null;
+    });
     awaitClosed();
     Thread.sleep(100); // the next one is opened after 200 ms
     attachments.detach(VOLUME);
@@ -236,11 +235,10 @@ final class AttachmentsTest {
     node.loop().execute(() -> replicas.delete(VOLUME, 2, deleted::complete));
     assertThat(deleted.get()).isEmpty();
     VolumeCoordinator repair =
-        node.onLoop(
-            () -> {
-              coordinators.openForRepair(VOLUME);
-              return coordinators.find(VOLUME).orElseThrow();
-            });
+        node.onLoop(() -> {
+          coordinators.openForRepair(VOLUME);
+          return coordinators.find(VOLUME).orElseThrow();
+        });
     Eventually.await(() -> node.onLoop(repair::state) == CoordinatorState.SEALING);
     VolumeCoordinator.Listener unheard =
         new VolumeCoordinator.Listener() {
@@ -261,11 +259,10 @@ final class AttachmentsTest {
   void aCoordinatorMayEndWhenNothingIsTakenUpAnyMore() throws Exception {
     attachWithoutDevice();
     attachments.close();
-    node.onLoop(
-        () -> {
-          coordinators.find(VOLUME).orElseThrow().abandon("as if it was fenced");
-          return null;
-        });
+    node.onLoop(() -> {
+      coordinators.find(VOLUME).orElseThrow().abandon("as if it was fenced");
+      return null;
+    });
     awaitClosed();
     assertThat(isOpen()).isFalse(); // the loop goes on
   }
@@ -300,10 +297,9 @@ final class AttachmentsTest {
     Files.createFile(folder.resolve("attachments").resolve(VOLUME.value()));
     attachments.resume(Duration.ofSeconds(10));
 
-    Eventually.await(
-        () ->
-            node.onLoop(() -> coordinators.find(VOLUME).map(VolumeCoordinator::state))
-                .equals(Optional.of(CoordinatorState.SERVING)));
+    Eventually.await(() ->
+        node.onLoop(() -> coordinators.find(VOLUME).map(VolumeCoordinator::state))
+            .equals(Optional.of(CoordinatorState.SERVING)));
     assertThat(attachments.volumes()).isEmpty();
   }
 
@@ -348,10 +344,9 @@ final class AttachmentsTest {
     node.loop().execute(() -> replicas.resize(VOLUME, sizeBytes, resized::complete));
     assertThat(resized.get(10, TimeUnit.SECONDS)).isEmpty();
     node.loop().execute(() -> coordinators.find(VOLUME).orElseThrow().recordMayHaveChanged());
-    await(
-        () ->
-            node.onLoop(() -> attachments.device(VOLUME).orElseThrow().geometry().sizeBytes())
-                == sizeBytes);
+    await(() ->
+        node.onLoop(() -> attachments.device(VOLUME).orElseThrow().geometry().sizeBytes())
+            == sizeBytes);
     attachments.grow(VOLUME, sizeBytes);
   }
 
@@ -408,11 +403,10 @@ final class AttachmentsTest {
               .build();
     } while (!records.compareAndSet(attachedElsewhere).getSwapped());
     channel.shutdownNow();
-    node.onLoop(
-        () -> {
-          coordinators.find(VOLUME).orElseThrow().abandon("as if it was fenced");
-          return null;
-        });
+    node.onLoop(() -> {
+      coordinators.find(VOLUME).orElseThrow().abandon("as if it was fenced");
+      return null;
+    });
     awaitClosed();
   }
 

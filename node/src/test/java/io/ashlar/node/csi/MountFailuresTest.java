@@ -26,14 +26,13 @@ final class MountFailuresTest {
   private final MountFailures failures = new MountFailures(() -> now);
 
   private List<Kind> after(Exception error) {
-    assertThatThrownBy(
-            () ->
-                failures.mounting(
-                    VOLUME,
-                    SECRETS,
-                    () -> {
-                      throw VolumeTasks.rethrown(error);
-                    }))
+    assertThatThrownBy(() ->
+            failures.mounting(
+                VOLUME,
+                SECRETS,
+                () -> {
+                  throw VolumeTasks.rethrown(error);
+                }))
         .isSameAs(error);
     return reported();
   }

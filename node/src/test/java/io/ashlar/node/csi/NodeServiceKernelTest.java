@@ -711,10 +711,9 @@ final class NodeServiceKernelTest {
     node.nodeStageVolume(stage(withFlags("xfs")));
     attacher.expand(ID, 640 * MIB);
     var _ = attacher.resize(new VolumeId(ID));
-    Eventually.await(
-        () ->
-            node.nodeGetVolumeStats(stats(ID, staging().toString())).getUsage(0).getTotal()
-                > 500 * MIB);
+    Eventually.await(() ->
+        node.nodeGetVolumeStats(stats(ID, staging().toString())).getUsage(0).getTotal()
+            > 500 * MIB);
     unstage();
   }
 

@@ -24,10 +24,9 @@ final class StagingSlotsTest {
       stages.add(
           Thread.ofPlatform()
               .daemon()
-              .start(
-                  () ->
-                      assertThatCode(() -> slots.run(finish::acquireUninterruptibly))
-                          .doesNotThrowAnyException()));
+              .start(() ->
+                  assertThatCode(() -> slots.run(finish::acquireUninterruptibly))
+                      .doesNotThrowAnyException()));
     }
     Runnable first = expiries.take();
     var _ = expiries.take();

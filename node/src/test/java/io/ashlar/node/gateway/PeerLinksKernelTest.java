@@ -22,17 +22,16 @@ final class PeerLinksKernelTest {
   @Test
   void bothEndsCloseALinkWhosePacketsAreLost() throws Exception {
     FutureTask<Void> scenario =
-        new FutureTask<>(
-            () -> {
-              NetworkNamespace.isolateThread(); // the loop's thread inherits it
-              EventLoopGroup loops = Sockets.newLoops(1);
-              try {
-                loseALink(loops);
-              } finally {
-                var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          NetworkNamespace.isolateThread(); // the loop's thread inherits it
+          EventLoopGroup loops = Sockets.newLoops(1);
+          try {
+            loseALink(loops);
+          } finally {
+            var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+          }
+          return null;
+        });
     Thread.ofPlatform().start(scenario);
     scenario.get();
   }

@@ -91,13 +91,12 @@ final class PlacesTest {
     Thread clock =
         Thread.ofPlatform()
             .daemon()
-            .start(
-                () -> {
-                  while (comer.getState() != Thread.State.TIMED_WAITING) {
-                    Thread.onSpinWait(); // it has looked at the clock when it waits
-                  }
-                  now.addAndGet(Places.BUSY_NANOS_MAX);
-                });
+            .start(() -> {
+              while (comer.getState() != Thread.State.TIMED_WAITING) {
+                Thread.onSpinWait(); // it has looked at the clock when it waits
+              }
+              now.addAndGet(Places.BUSY_NANOS_MAX);
+            });
     assertThat(places.enter()).isFalse();
     clock.join();
     assertThat(ended).isEmpty();

@@ -90,11 +90,10 @@ final class DeclaredDisksTest {
     for (int round = 0; round < 200; round++) {
       List<DiskDeclaration> all =
           IntStream.range(0, random.nextInt(8))
-              .mapToObj(
-                  it ->
-                      new DiskDeclaration(
-                          DEV.resolve("disk/by-path/pci-0:" + it),
-                          Optional.of("c" + random.nextInt(9)).filter(_ -> random.nextBoolean())))
+              .mapToObj(it ->
+                  new DiskDeclaration(
+                      DEV.resolve("disk/by-path/pci-0:" + it),
+                      Optional.of("c" + random.nextInt(9)).filter(_ -> random.nextBoolean())))
               .toList();
       String text =
           all.stream()

@@ -111,11 +111,10 @@ abstract class NodeDisksFixture {
       for (int shard = 0; shard < 4; shard++) {
         BlockRun run = block((long) shard * SHARD_BLOCKS);
         assertThat(
-                awaited(
-                    done -> {
-                      ReplicaStore replica = disks.pool().replica(VOLUME).orElseThrow();
-                      replica.applyIfNewer(run, replica.reserve(1), done);
-                    }))
+                awaited(done -> {
+                  ReplicaStore replica = disks.pool().replica(VOLUME).orElseThrow();
+                  replica.applyIfNewer(run, replica.reserve(1), done);
+                }))
             .isEqualTo(Result.OK);
       }
     }

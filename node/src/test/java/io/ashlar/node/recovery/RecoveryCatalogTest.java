@@ -168,10 +168,8 @@ final class RecoveryCatalogTest {
     CatalogEntry large = entry("a", 500_000);
     CatalogEntry small = entry("b", 500);
     restart().update(on(1), List.of(small, large));
-    assertThatThrownBy(
-            () ->
-                restart()
-                    .update(on(1), List.of(small.toBuilder().setRecord(noise(500_000)).build())))
+    assertThatThrownBy(() ->
+            restart().update(on(1), List.of(small.toBuilder().setRecord(noise(500_000)).build())))
         .hasMessageContaining("more nodes");
     assertThat(restart().list(on(1)))
         .containsOnly(small, large.toBuilder().clearRecordWithSnapshots().build());

@@ -105,21 +105,19 @@ final class AgentServiceTest {
         done -> replicas.store(SOURCE).get().keepSnapshots(List.of(SNAPSHOT), done::complete));
     ReplicaMeta clone = meta(CLONE).clonedFrom(TestCloneSources.of(SOURCE, SNAPSHOT));
     List<Boolean> needs = new ArrayList<>();
-    this.<Boolean>awaited(
-        done ->
-            replicas.create(
-                clone,
-                error -> {
-                  replicas
-                      .replica(CLONE)
-                      .get()
-                      .filled(
-                          () -> {
-                            needs.add(told(CLONE).getNeedsSource());
-                            done.complete(true);
-                          });
-                  needs.add(told(CLONE).getNeedsSource());
-                }));
+    this.<Boolean>awaited(done ->
+        replicas.create(
+            clone,
+            error -> {
+              replicas
+                  .replica(CLONE)
+                  .get()
+                  .filled(() -> {
+                    needs.add(told(CLONE).getNeedsSource());
+                    done.complete(true);
+                  });
+              needs.add(told(CLONE).getNeedsSource());
+            }));
     assertThat(needs).containsExactly(true, false);
   }
 

@@ -56,16 +56,14 @@ final class PeerGateTest {
 
   private Optional<VolumePeers> respond(ListPeersRequest request) {
     return recorded
-        .map(
-            names ->
-                VolumePeers.newBuilder()
-                    .putVolumes(VOLUME.value(), PeerNames.newBuilder().addAllNames(names).build())
-                    .build())
-        .map(
-            it ->
-                request.hasWaiting() || !it.equals(request.getKnown())
-                    ? it
-                    : VolumePeers.getDefaultInstance());
+        .map(names ->
+            VolumePeers.newBuilder()
+                .putVolumes(VOLUME.value(), PeerNames.newBuilder().addAllNames(names).build())
+                .build())
+        .map(it ->
+            request.hasWaiting() || !it.equals(request.getKnown())
+                ? it
+                : VolumePeers.getDefaultInstance());
   }
 
   private static Visit visit(String peer) {

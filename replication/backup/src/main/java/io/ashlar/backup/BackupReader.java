@@ -48,15 +48,12 @@ public final class BackupReader {
 
   /** Downloads and checks every object that a restore needs. Needs no key. */
   public void verify() {
-    read(
-        (root, pipeline) -> {
-          root.sections()
-              .forEach((section, name) -> meter.expect(index(section, name).packedBlocks()));
-          root.sections()
-              .forEach(
-                  (section, name) ->
-                      fetch(pipeline, section, index(section, name).packs(), _ -> {}));
-        });
+    read((root, pipeline) -> {
+      root.sections().forEach((section, name) -> meter.expect(index(section, name).packedBlocks()));
+      root.sections()
+          .forEach(
+              (section, name) -> fetch(pipeline, section, index(section, name).packs(), _ -> {}));
+    });
   }
 
   /** Makes the volume equal to the backup, durably. Until it returns the volume is inconsistent. */
@@ -74,37 +71,35 @@ public final class BackupReader {
     Predicate<String> lacks = backup -> !incremental || newer.contains(backup);
     SortedMap<Integer, String> sections = new TreeMap<>(root.sections());
     sections.values().removeIf(name -> !lacks.test(ObjectNames.writer(name)));
-    sections.forEach(
-        (section, name) -> {
-          long blocks = change(section, name, lacks).blocks();
-          meter.expect(blocks);
-          meter.advance(section < start.section() ? blocks : 0);
-        });
+    sections.forEach((section, name) -> {
+      long blocks = change(section, name, lacks).blocks();
+      meter.expect(blocks);
+      meter.advance(section < start.section() ? blocks : 0);
+    });
     if (!incremental && !start.blank()) {
       clear(sink, start.section(), Integer.MAX_VALUE);
     }
     sections
         .tailMap(start.section())
-        .forEach(
-            (section, name) -> {
-              Change change = change(section, name, lacks);
-              if (incremental && change.replaces()) {
-                clear(sink, section, section + 1);
-              }
-              // Newest first, so that each block is written once.
-              BitSet written = new BitSet();
-              long first = firstBlock(section);
-              fetch(
-                  pipeline,
-                  section,
-                  change.packs().reversed(),
-                  run -> {
-                    decoder.decode(run, block -> !written.get((int) (block - first)), sink);
-                    written.set((int) (run.firstBlock() - first), (int) (run.endBlock() - first));
-                  });
-              sink.flush();
-              meter.checkpoint(section + 1);
-            });
+        .forEach((section, name) -> {
+          Change change = change(section, name, lacks);
+          if (incremental && change.replaces()) {
+            clear(sink, section, section + 1);
+          }
+          // Newest first, so that each block is written once.
+          BitSet written = new BitSet();
+          long first = firstBlock(section);
+          fetch(
+              pipeline,
+              section,
+              change.packs().reversed(),
+              run -> {
+                decoder.decode(run, block -> !written.get((int) (block - first)), sink);
+                written.set((int) (run.firstBlock() - first), (int) (run.endBlock() - first));
+              });
+          sink.flush();
+          meter.checkpoint(section + 1);
+        });
   }
 
   /**
@@ -123,17 +118,15 @@ public final class BackupReader {
         manifest
             .volume()
             .key()
-            .map(
-                wrapped ->
-                    manifest
-                        .volume()
-                        .unlock(
-                            key.filter(it -> it.check().equals(wrapped.check()))
-                                .orElseThrow(
-                                    () ->
-                                        BackupException.permanent(
-                                            "backup %s was encrypted with another data key",
-                                            manifest.id())))));
+            .map(wrapped ->
+                manifest
+                    .volume()
+                    .unlock(
+                        key.filter(it -> it.check().equals(wrapped.check()))
+                            .orElseThrow(() ->
+                                BackupException.permanent(
+                                    "backup %s was encrypted with another data key",
+                                    manifest.id())))));
   }
 
   private Change change(int section, String name, Predicate<String> lacks) {

@@ -115,16 +115,13 @@ public final class BackupWriter {
   }
 
   private Optional<Parent> load(Manifest parent) {
-    return unlessDamaged(
-        () ->
-            objects
-                .find(parent.id())
-                .flatMap(
-                    _ -> objects.tryRead(objects.roots(), parent.content().root(), RootIndex.class))
-                .map(
-                    root ->
-                        new Parent(
-                            parent, root, repository.checks(objects, root.sections().size()))));
+    return unlessDamaged(() ->
+        objects
+            .find(parent.id())
+            .flatMap(
+                _ -> objects.tryRead(objects.roots(), parent.content().root(), RootIndex.class))
+            .map(root ->
+                new Parent(parent, root, repository.checks(objects, root.sections().size()))));
   }
 
   /** What cannot be inherited is uploaded again. */
@@ -255,10 +252,9 @@ public final class BackupWriter {
     }
     Supplier<Optional<SectionIndex>> read =
         () ->
-            unlessDamaged(
-                () ->
-                    objects.tryRead(
-                        objects.section(changed.number()), inherited.get(), SectionIndex.class));
+            unlessDamaged(() ->
+                objects.tryRead(
+                    objects.section(changed.number()), inherited.get(), SectionIndex.class));
     Optional<SectionIndex> old = read.get();
     if (old.isPresent() && mayExtend(old.get(), changed, old.get().liveBlocks())) {
       return extend(held(old.get(), read), changed, old.get().liveBlocks());

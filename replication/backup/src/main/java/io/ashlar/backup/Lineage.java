@@ -74,9 +74,8 @@ public record Lineage(
    */
   public boolean tookClaimOf(String volume, Optional<Lineage> its) {
     return supersededUpTo(volume) == EVERYTHING
-        && its.map(
-                it ->
-                    (it.cluster.isEmpty() || it.cluster.equals(cluster)) && sequence > it.sequence)
+        && its.map(it ->
+                (it.cluster.isEmpty() || it.cluster.equals(cluster)) && sequence > it.sequence)
             .orElse(forkedFrom.isEmpty());
   }
 

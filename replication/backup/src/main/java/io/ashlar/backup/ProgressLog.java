@@ -119,19 +119,18 @@ final class ProgressLog {
   Map<Long, SectionIndex.Entry> finished(int section, List<BlockRanges> packs) {
     loadRecordsOf(section);
     if (loaded.isEmpty()) {
-      return Map.of();
+      return new HashMap<>();
     }
     Map<String, Listed> listing = objects.listing(objects.section(section) + backup);
     Map<String, SectionIndex.Entry> intact = new HashMap<>();
-    loaded.forEach(
-        (record, recorded) -> {
-          for (StoredPack pack : recorded) {
-            if (pack.section() == section
-                && isUnchanged(listing.get(pack.entry().object()), pack, record)) {
-              intact.put(pack.blocks(), pack.entry());
-            }
-          }
-        });
+    loaded.forEach((record, recorded) -> {
+      for (StoredPack pack : recorded) {
+        if (pack.section() == section
+            && isUnchanged(listing.get(pack.entry().object()), pack, record)) {
+          intact.put(pack.blocks(), pack.entry());
+        }
+      }
+    });
     Map<Long, SectionIndex.Entry> finished = new HashMap<>();
     for (BlockRanges pack : packs) {
       SectionIndex.Entry entry = intact.get(pack.digest());

@@ -257,22 +257,20 @@ public final class Pruner {
   /** Those with an object of a deleted backup, each with those backups' positions in the list. */
   private static Map<Integer, BitSet> sectionsToSweep(CheckRecord checks, List<String> deleted) {
     Map<Integer, BitSet> sections = new TreeMap<>();
-    checks.list(
-        (object, section) -> {
-          int writer = Collections.binarySearch(deleted, ObjectNames.writer(object.name()));
-          if (writer >= 0) {
-            sections.computeIfAbsent(section, _ -> new BitSet()).set(writer);
-          }
-        });
+    checks.list((object, section) -> {
+      int writer = Collections.binarySearch(deleted, ObjectNames.writer(object.name()));
+      if (writer >= 0) {
+        sections.computeIfAbsent(section, _ -> new BitSet()).set(writer);
+      }
+    });
     return sections;
   }
 
   private Set<String> mark(String folder, Map<String, BitSet> indexes, List<Tree> trees) {
     Set<String> live = new HashSet<>(indexes.keySet());
-    indexes.forEach(
-        (name, users) ->
-            read(folder, name, SectionIndex.class, users.stream().mapToObj(trees::get).toList())
-                .ifPresent(index -> index.packs().forEach(pack -> live.add(pack.object()))));
+    indexes.forEach((name, users) ->
+        read(folder, name, SectionIndex.class, users.stream().mapToObj(trees::get).toList())
+            .ifPresent(index -> index.packs().forEach(pack -> live.add(pack.object()))));
     return live;
   }
 

@@ -91,12 +91,11 @@ public final class Repository {
   private static String keyIdByManifest(ObjectStore store, Optional<DataKey> key) {
     ManifestSample sample =
         ManifestSample.in(store)
-            .orElseThrow(
-                () ->
-                    BackupException.permanent(
-                        "there is no backup repository at the target (%s is missing): check its"
-                            + " URL, and that a directory is shared by all nodes",
-                        MARKER));
+            .orElseThrow(() ->
+                BackupException.permanent(
+                    "there is no backup repository at the target (%s is missing): check its"
+                        + " URL, and that a directory is shared by all nodes",
+                    MARKER));
     if (sample.isPlain()) {
       return "";
     }

@@ -50,14 +50,13 @@ public final class SasToken {
   /** A week before the expiry, or for the last quarter of a shorter life. */
   public Optional<Instant> warningTime() {
     return expiry()
-        .map(
-            end ->
-                end.minus(
-                    time("st")
-                        .or(() -> time("skt"))
-                        .map(start -> Duration.between(start, end).dividedBy(4))
-                        .filter(it -> it.compareTo(WARNING) < 0)
-                        .orElse(WARNING)));
+        .map(end ->
+            end.minus(
+                time("st")
+                    .or(() -> time("skt"))
+                    .map(start -> Duration.between(start, end).dividedBy(4))
+                    .filter(it -> it.compareTo(WARNING) < 0)
+                    .orElse(WARNING)));
   }
 
   /** Why the token is not valid at this time, and the remedy. */
@@ -65,11 +64,10 @@ public final class SasToken {
     return expiry()
         .filter(it -> !it.isAfter(now))
         .map("the SAS token expired at %s: renew AZURE_STORAGE_SAS_TOKEN"::formatted)
-        .or(
-            () ->
-                time("st")
-                    .filter(now::isBefore)
-                    .map("the SAS token is valid only from %s: wait, or use another"::formatted));
+        .or(() ->
+            time("st")
+                .filter(now::isBefore)
+                .map("the SAS token is valid only from %s: wait, or use another"::formatted));
   }
 
   private Optional<Instant> time(String field) {

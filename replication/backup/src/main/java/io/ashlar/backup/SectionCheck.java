@@ -159,13 +159,12 @@ final class SectionCheck {
                 index.base(),
                 index.liveBlocks(),
                 index.packs().stream()
-                    .map(
-                        it ->
-                            new SectionIndex.Entry(
-                                it.object(),
-                                it.blocks(),
-                                intact.getOrDefault(it.object(), it.bytes()),
-                                it.extents()))
+                    .map(it ->
+                        new SectionIndex.Entry(
+                            it.object(),
+                            it.blocks(),
+                            intact.getOrDefault(it.object(), it.bytes()),
+                            it.extents()))
                     .toList()));
   }
 }

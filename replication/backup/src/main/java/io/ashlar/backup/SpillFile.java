@@ -87,21 +87,20 @@ final class SpillFile implements AutoCloseable {
     Section missing = new Section(blocks.section(), new BitSet());
     blocks
         .byExtent()
-        .forEach(
-            (extent, mask) -> {
-              for (BlockSpan span : BlockSpan.of(mask)) {
-                long first = extent * EXTENT_BLOCKS + span.from();
-                List<BlockRun> pieces =
-                    List.copyOf(spilled.subMap(first, first + span.count()).values());
-                if (pieces.stream().mapToInt(BlockRun::count).sum() == span.count()) {
-                  readMissing(missing, source, pack);
-                  Pack.appendAsOne(pack, pieces);
-                } else {
-                  int from = (int) (first - missing.firstBlock());
-                  missing.blocks().set(from, from + span.count());
-                }
-              }
-            });
+        .forEach((extent, mask) -> {
+          for (BlockSpan span : BlockSpan.of(mask)) {
+            long first = extent * EXTENT_BLOCKS + span.from();
+            List<BlockRun> pieces =
+                List.copyOf(spilled.subMap(first, first + span.count()).values());
+            if (pieces.stream().mapToInt(BlockRun::count).sum() == span.count()) {
+              readMissing(missing, source, pack);
+              Pack.appendAsOne(pack, pieces);
+            } else {
+              int from = (int) (first - missing.firstBlock());
+              missing.blocks().set(from, from + span.count());
+            }
+          }
+        });
     readMissing(missing, source, pack);
   }
 

@@ -178,12 +178,11 @@ record VolumeObjects(
         .get(
             key(folder, name),
             in -> in.readNBytes(DOCUMENT_BYTES_MAX + ObjectCipher.OVERHEAD_BYTES))
-        .map(
-            stored -> {
-              ByteBuffer json = ByteBuffer.wrap(stored);
-              unseal(folder, name, json);
-              return Arrays.copyOf(stored, json.limit());
-            });
+        .map(stored -> {
+          ByteBuffer json = ByteBuffer.wrap(stored);
+          unseal(folder, name, json);
+          return Arrays.copyOf(stored, json.limit());
+        });
   }
 
   /**

@@ -177,15 +177,14 @@ final class DiskOrderBackupTest {
     age(1_800);
     ScratchSpace scratch = scratch(AMPLE);
 
-    assertThatThrownBy(
-            () ->
-                backUp(
-                    scratch,
-                    it ->
-                        it.isCorruptAtFirst =
-                            _ -> {
-                              throw BackupException.retryable("the replica is gone");
-                            }))
+    assertThatThrownBy(() ->
+            backUp(
+                scratch,
+                it ->
+                    it.isCorruptAtFirst =
+                        _ -> {
+                          throw BackupException.retryable("the replica is gone");
+                        }))
         .hasMessageContaining("the replica is gone");
 
     assertThat(scratch.reserve(AMPLE)).isTrue();

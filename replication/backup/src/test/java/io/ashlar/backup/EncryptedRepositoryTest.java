@@ -55,10 +55,9 @@ final class EncryptedRepositoryTest {
     volume.assertRestores(open(store, keyring(1)), second);
     assertThat(repository.findDamaged(ModelVolume.ID, new Meter(0))).isEmpty();
     assertThat(store.objects.values())
-        .noneMatch(
-            it ->
-                new String(it, UTF_8).contains("bak-")
-                    || HexFormat.of().formatHex(it).startsWith("28b52ffd"));
+        .noneMatch(it ->
+            new String(it, UTF_8).contains("bak-")
+                || HexFormat.of().formatHex(it).startsWith("28b52ffd"));
     store.delete(store.keys("data/" + ModelVolume.ID + "/0/" + first.id()).getFirst());
     assertThat(repository.findDamaged(ModelVolume.ID, new Meter(0))).containsOnlyKeys(second.id());
   }

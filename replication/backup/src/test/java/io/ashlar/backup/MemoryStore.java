@@ -92,15 +92,14 @@ final class MemoryStore implements ObjectStore {
     request();
     reads.add(key);
     return Optional.ofNullable(objects.get(key))
-        .map(
-            bytes -> {
-              downloaded.addAndGet(bytes.length);
-              try {
-                return reader.read(new ByteArrayInputStream(bytes));
-              } catch (IOException impossible) {
-                throw new UncheckedIOException(impossible);
-              }
-            });
+        .map(bytes -> {
+          downloaded.addAndGet(bytes.length);
+          try {
+            return reader.read(new ByteArrayInputStream(bytes));
+          } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+          }
+        });
   }
 
   @Override
@@ -109,14 +108,13 @@ final class MemoryStore implements ObjectStore {
     Map<String, byte[]> found = objects.subMap(prefix, prefix + Character.MAX_VALUE);
     requests.addAndGet((found.size() - 1) / 1000);
     found.entrySet().stream()
-        .map(
-            it ->
-                new Listed(
-                    it.getKey(),
-                    modified.getOrDefault(it.getKey(), now),
-                    it.getValue().length,
-                    String.valueOf(revisions.get(it.getKey())),
-                    archived.contains(it.getKey())))
+        .map(it ->
+            new Listed(
+                it.getKey(),
+                modified.getOrDefault(it.getKey(), now),
+                it.getValue().length,
+                String.valueOf(revisions.get(it.getKey())),
+                archived.contains(it.getKey())))
         .toList()
         .forEach(visitor);
   }

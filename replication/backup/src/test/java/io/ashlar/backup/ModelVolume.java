@@ -171,11 +171,10 @@ final class ModelVolume implements VolumeSink {
       TreeMap<Integer, BitSet> changed = new TreeMap<>();
       Stream.concat(old.keySet().stream(), held.keySet().stream())
           .filter(block -> !Objects.equals(old.get(block), held.get(block)))
-          .forEach(
-              block ->
-                  changed
-                      .computeIfAbsent((int) (block / Pack.SECTION_BLOCKS), _ -> new BitSet())
-                      .set((int) (block % Pack.SECTION_BLOCKS)));
+          .forEach(block ->
+              changed
+                  .computeIfAbsent((int) (block / Pack.SECTION_BLOCKS), _ -> new BitSet())
+                  .set((int) (block % Pack.SECTION_BLOCKS)));
       return Optional.ofNullable(changed.ceilingEntry(fromSection))
           .map(it -> new Section(it.getKey(), it.getValue()));
     }
@@ -188,11 +187,10 @@ final class ModelVolume implements VolumeSink {
     @Override
     public List<BlockPositions> positions(List<Long> extents) {
       return extents.stream()
-          .map(
-              extent ->
-                  LongStream.range(64 * extent, 64 * extent + 64)
-                      .map(block -> held.getOrDefault(block, BlockPositions.NONE))
-                      .toArray())
+          .map(extent ->
+              LongStream.range(64 * extent, 64 * extent + 64)
+                  .map(block -> held.getOrDefault(block, BlockPositions.NONE))
+                  .toArray())
           .map(pages -> new BlockPositions(pages, 30))
           .toList();
     }
@@ -225,17 +223,16 @@ final class ModelVolume implements VolumeSink {
           encrypted ? new BlockCipher(VolumeKey.of(KEY, new VolumeId(ID)), 1) : null;
       Deque<BlockRun> runs = new ArrayDeque<>();
       section.blocks().stream()
-          .forEach(
-              offset -> {
-                // A used sealer may skip compression, but a stored block always has the same bytes.
-                BlockEncoder sealer = new BlockEncoder(compression, pool, cipher);
-                BlockRun run = read(section.firstBlock() + offset, sealer);
-                boolean joins =
-                    offset % runBlocksMax != 0
-                        && !runs.isEmpty()
-                        && runs.getLast().endBlock() == run.firstBlock();
-                runs.add(joins ? Runs.join(runs.removeLast(), run, pool) : run);
-              });
+          .forEach(offset -> {
+            // A used sealer may skip compression, but a stored block always has the same bytes.
+            BlockEncoder sealer = new BlockEncoder(compression, pool, cipher);
+            BlockRun run = read(section.firstBlock() + offset, sealer);
+            boolean joins =
+                offset % runBlocksMax != 0
+                    && !runs.isEmpty()
+                    && runs.getLast().endBlock() == run.firstBlock();
+            runs.add(joins ? Runs.join(runs.removeLast(), run, pool) : run);
+          });
       runs.forEach(run -> Pack.append(pack, run));
     }
 

@@ -13,24 +13,21 @@ final class OldIndexes {
     RootIndex root = objects.read(objects.roots(), backup.content().root(), RootIndex.class);
     SortedMap<Integer, String> sections = new TreeMap<>();
     root.sections()
-        .forEach(
-            (number, name) -> {
-              SectionIndex index = objects.read(objects.section(number), name, SectionIndex.class);
-              SectionIndex old =
-                  new SectionIndex(
-                      index.base(),
-                      index.liveBlocks(),
-                      index.packs().stream()
-                          .map(
-                              it ->
-                                  it.object().contains(backup.id())
-                                      ? new SectionIndex.Entry(it.object(), it.blocks(), it.bytes())
-                                      : it)
-                          .toList());
-              sections.put(
-                  number,
-                  objects.write(objects.section(number), backup.id(), Documents.encode(old)));
-            });
+        .forEach((number, name) -> {
+          SectionIndex index = objects.read(objects.section(number), name, SectionIndex.class);
+          SectionIndex old =
+              new SectionIndex(
+                  index.base(),
+                  index.liveBlocks(),
+                  index.packs().stream()
+                      .map(it ->
+                          it.object().contains(backup.id())
+                              ? new SectionIndex.Entry(it.object(), it.blocks(), it.bytes())
+                              : it)
+                      .toList());
+          sections.put(
+              number, objects.write(objects.section(number), backup.id(), Documents.encode(old)));
+        });
     String name =
         objects.write(
             objects.roots(),

@@ -224,10 +224,9 @@ final class RepositoryTest {
     Manifest second = secret.backUp(files, secret.fill(5, 2).snapshot(), first);
     Pruner.delete(files, ModelVolume.ID, first.id());
     secret.assertRestores(files, second);
-    assertThatThrownBy(
-            () ->
-                new BackupReader(files, second, new Meter(0))
-                    .restore(Start.BLANK, Optional.empty(), volume))
+    assertThatThrownBy(() ->
+            new BackupReader(files, second, new Meter(0))
+                .restore(Start.BLANK, Optional.empty(), volume))
         .hasMessageContaining("another data key");
   }
 }

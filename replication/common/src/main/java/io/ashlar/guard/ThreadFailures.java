@@ -22,20 +22,19 @@ public final class ThreadFailures {
    */
   public static void haltOnErrors(BiConsumer<String, Throwable> beforeHalt) {
     Thread main = Thread.currentThread();
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          if (isFatal(failure)) {
-            try {
-              beforeHalt.accept(thread.getName(), failure);
-            } finally {
-              Runtime.getRuntime().halt(EXIT_CODE); // logging can fail for the same reason
-            }
-          }
-          LOG.error("event=thread_failed thread={}", thread.getName(), failure);
-          if (thread.equals(main)) {
-            System.exit(1); // the other threads would keep the state directory locked
-          }
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      if (isFatal(failure)) {
+        try {
+          beforeHalt.accept(thread.getName(), failure);
+        } finally {
+          Runtime.getRuntime().halt(EXIT_CODE); // logging can fail for the same reason
+        }
+      }
+      LOG.error("event=thread_failed thread={}", thread.getName(), failure);
+      if (thread.equals(main)) {
+        System.exit(1); // the other threads would keep the state directory locked
+      }
+    });
   }
 
   /** A stack overflow harms only its own request, which a client may have crafted. */

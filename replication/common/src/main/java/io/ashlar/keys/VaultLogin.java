@@ -30,12 +30,11 @@ final class VaultLogin {
   static VaultLogin at(URI root, Optional<Path> dir) {
     return dir.map(VaultLogin::new)
         .filter(login -> login.vault.root().equals(root))
-        .orElseThrow(
-            () ->
-                new KeyException(
-                    Kind.DENIED,
-                    "Kubernetes login is not enabled for this vault-address: it must equal the"
-                        + " chart value vault.address (--vault-login-dir)"));
+        .orElseThrow(() ->
+            new KeyException(
+                Kind.DENIED,
+                "Kubernetes login is not enabled for this vault-address: it must equal the"
+                    + " chart value vault.address (--vault-login-dir)"));
   }
 
   /** For requests with the token from a login; by default in the namespace of the login. */

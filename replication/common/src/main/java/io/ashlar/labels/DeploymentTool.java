@@ -44,27 +44,24 @@ public enum DeploymentTool {
   public static Optional<DeploymentTool> of(
       Map<String, String> labels, Map<String, String> annotations) {
     return Stream.of(values())
-        .filter(
-            tool ->
-                tool.keys.stream()
-                    .anyMatch(key -> labels.containsKey(key) || annotations.containsKey(key)))
+        .filter(tool ->
+            tool.keys.stream()
+                .anyMatch(key -> labels.containsKey(key) || annotations.containsKey(key)))
         .findFirst()
-        .filter(
-            tool ->
-                tool == FLUX
-                    ? !"IfNotPresent".equalsIgnoreCase(annotations.get(FLUX_POLICY))
-                    : !Boolean.parseBoolean(annotations.get(DRIFT_IGNORED)));
+        .filter(tool ->
+            tool == FLUX
+                ? !"IfNotPresent".equalsIgnoreCase(annotations.get(FLUX_POLICY))
+                : !Boolean.parseBoolean(annotations.get(DRIFT_IGNORED)));
   }
 
   /** The annotations to add in the write that makes a claim differ from its manifest. */
   public static Map<String, String> protection(
       Map<String, String> labels, Map<String, String> annotations) {
     return of(labels, annotations)
-        .map(
-            tool ->
-                tool == FLUX
-                    ? Map.of(OUTDATED, "true", FLUX_POLICY, "Ignore")
-                    : Map.of(OUTDATED, "true"))
+        .map(tool ->
+            tool == FLUX
+                ? Map.of(OUTDATED, "true", FLUX_POLICY, "Ignore")
+                : Map.of(OUTDATED, "true"))
         .orElse(Map.of());
   }
 }

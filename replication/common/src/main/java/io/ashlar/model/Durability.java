@@ -89,9 +89,8 @@ public record Durability(
 
   public Durability withDiverged(long incarnation) {
     List<Departure> next = new ArrayList<>(departures);
-    next.replaceAll(
-        it ->
-            it.incarnation() == incarnation ? new Departure(incarnation, it.ceiling(), true) : it);
+    next.replaceAll(it ->
+        it.incarnation() == incarnation ? new Departure(incarnation, it.ceiling(), true) : it);
     return new Durability(flushed, reportsFrom, next);
   }
 

@@ -83,9 +83,8 @@ public final class MembershipRecovery {
     Comparator<Copy> age =
         Comparator.comparingInt(Copy::promisedEpoch)
             .thenComparingLong(ReplicaEvidence::reached)
-            .thenComparing(
-                it ->
-                    recorded.member(it.replica()).map(Member::node).equals(Optional.of(it.node())));
+            .thenComparing(it ->
+                recorded.member(it.replica()).map(Member::node).equals(Optional.of(it.node())));
     Map<Long, Copy> byReplica = new LinkedHashMap<>();
     copies.forEach(it -> byReplica.merge(it.replica(), it, BinaryOperator.maxBy(age)));
     return List.copyOf(byReplica.values());
@@ -154,10 +153,9 @@ public final class MembershipRecovery {
     long firstAttachment = recorded.generation() + (recorded.inUse() ? 0 : 1);
     boolean untouched =
         copies.stream()
-            .allMatch(
-                copy ->
-                    copy.promisedEpoch() < recorded.epoch()
-                        || copy.view().generation() < firstAttachment);
+            .allMatch(copy ->
+                copy.promisedEpoch() < recorded.epoch()
+                    || copy.view().generation() < firstAttachment);
     return untouched && next.snapshot(recorded.rollback()).isPresent()
         ? next.withRollback(recorded.rollback()).withRollbackUnstarted(recorded.canCancelRollback())
         : next.withRollback(0);

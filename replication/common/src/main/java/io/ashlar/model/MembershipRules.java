@@ -330,9 +330,8 @@ public final class MembershipRules {
     Invariants.check(chosen.state() == ReplicaState.OUTDATED, "%s is %s", replica, chosen.state());
     List<Snapshot> left =
         before.snapshots().stream()
-            .filter(
-                snapshot ->
-                    snapshot.version() <= chosen.lastInSync() || complete.contains(snapshot))
+            .filter(snapshot ->
+                snapshot.version() <= chosen.lastInSync() || complete.contains(snapshot))
             .toList();
     boolean rollsBack = left.stream().anyMatch(each -> each.number() == before.rollback());
     Membership free = fenced(before).withMultiAttachments(List.of());

@@ -41,15 +41,13 @@ public final class LinkGraph {
       Set<NodeId> witnesses, Set<NodeId> storage, Map<NodeId, Map<NodeId, LinkQuality>> reports) {
     this.witnesses = witnesses;
     this.reports = reports;
-    reports.forEach(
-        (from, links) ->
-            links.forEach(
-                (to, link) -> {
-                  if (link.isDisturbed()) {
-                    disturbed.computeIfAbsent(from, _ -> new HashSet<>()).add(to);
-                    disturbed.computeIfAbsent(to, _ -> new HashSet<>()).add(from);
-                  }
-                }));
+    reports.forEach((from, links) ->
+        links.forEach((to, link) -> {
+          if (link.isDisturbed()) {
+            disturbed.computeIfAbsent(from, _ -> new HashSet<>()).add(to);
+            disturbed.computeIfAbsent(to, _ -> new HashSet<>()).add(from);
+          }
+        }));
     disturbed.keySet().stream().filter(this::standsOut).forEach(culprits::add);
     // Only a majority can tell whose fault it is.
     long sound = witnesses.stream().filter(node -> !culprits.contains(node)).count();
@@ -128,9 +126,8 @@ public final class LinkGraph {
   public boolean failsOnlyToConnect(NodeId from, NodeId to) {
     return stallsWrites(from, to)
         && bothEnds(from, to)
-            .noneMatch(
-                it ->
-                    it.isFlapping() || it.dropsLargeFrames() || (it.reachable() && it.isFaulty()));
+            .noneMatch(it ->
+                it.isFlapping() || it.dropsLargeFrames() || (it.reachable() && it.isFaulty()));
   }
 
   /** Like {@link #stallsWrites}, but packet loss of any degree counts. */
@@ -189,9 +186,8 @@ public final class LinkGraph {
     // Either end of a single link may be at fault. A third node needs to evict neither.
     boolean hasThirdNode =
         sound.stream()
-            .anyMatch(
-                third ->
-                    isClean(third, attached) && inSync.stream().allMatch(it -> isClean(third, it)));
+            .anyMatch(third ->
+                isClean(third, attached) && inSync.stream().allMatch(it -> isClean(third, it)));
     return hasThirdNode && sound.size() >= copiesToWrite
         ? Stream.concat(Stream.of(attached), beyond.stream()).collect(Collectors.toSet())
         : Set.of();

@@ -68,7 +68,7 @@ public record LocalAddress(String device, InetAddress address, int mtu, boolean 
       }
       return flags;
     } catch (NoSuchFileException noIpv6) {
-      return Map.of();
+      return new HashMap<>();
     }
   }
 

@@ -57,9 +57,8 @@ public final class Dependencies {
 
   public boolean isStalled(Kind kind, String name) {
     return unfinished.stream()
-        .anyMatch(
-            it ->
-                it.key.kind == kind && it.key.name.equals(name) && kind.isStalled(it.waitNanos()));
+        .anyMatch(it ->
+            it.key.kind == kind && it.key.name.equals(name) && kind.isStalled(it.waitNanos()));
   }
 
   /** The worst problem of each dependency, by kind and name. */
@@ -74,9 +73,8 @@ public final class Dependencies {
                 .filter(it -> it.key.kind.isStalled(it.waitNanos()))
                 .map(it -> it.problem(Condition.STALLED)),
             bad.values().stream()
-                .filter(
-                    it ->
-                        it.problem.condition() == Condition.FAILING || it.repeats >= SLOW_CALLS_MIN)
+                .filter(it ->
+                    it.problem.condition() == Condition.FAILING || it.repeats >= SLOW_CALLS_MIN)
                 .map(Outcome::problem))
         .sorted(
             Comparator.comparing(DependencyProblem::condition)

@@ -108,15 +108,14 @@ public record CrashHistory(List<Crash> crashes) {
 
   public String text() {
     return crashes.stream()
-        .map(
-            crash ->
-                "%s %s %s %d %s\n"
-                    .formatted(
-                        crash.culprit.kind(),
-                        crash.culprit.id(),
-                        crash.quarantined ? "quarantined" : "suspect",
-                        crash.atMillis,
-                        crash.reason))
+        .map(crash ->
+            "%s %s %s %d %s\n"
+                .formatted(
+                    crash.culprit.kind(),
+                    crash.culprit.id(),
+                    crash.quarantined ? "quarantined" : "suspect",
+                    crash.atMillis,
+                    crash.reason))
         .collect(Collectors.joining());
   }
 }

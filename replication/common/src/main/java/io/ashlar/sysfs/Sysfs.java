@@ -26,7 +26,7 @@ public final class Sysfs {
   /** Sorted; none if there is no such directory. */
   public static List<Path> entries(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Path> found = new ArrayList<>();
     try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory)) {

@@ -32,15 +32,14 @@ public final class RawPaths {
     // Path.toUri asks whether its path is a directory, which nothing below a device is.
     String base = "/dev/null/";
     List<String> names = new ArrayList<>();
-    path.forEach(
-        name ->
-            names.add(
-                Path.of(base)
-                    .resolve(name)
-                    .toUri()
-                    .getRawPath()
-                    .substring(base.length())
-                    .replace("/", "")));
+    path.forEach(name ->
+        names.add(
+            Path.of(base)
+                .resolve(name)
+                .toUri()
+                .getRawPath()
+                .substring(base.length())
+                .replace("/", "")));
     return (path.isAbsolute() ? "/" : "") + String.join("/", names);
   }
 

@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.apache.commons.io.ByteOrderMark;
-import org.apache.commons.io.Charsets;
 import org.apache.commons.io.input.BOMInputStream;
 
 /**
@@ -50,7 +50,8 @@ public final class TextFiles {
             .setByteArray(bytes)
             .setByteOrderMarks(ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
             .get()) {
-      Charset charset = Charsets.toCharset(in.getBOMCharsetName(), UTF_8);
+      Charset charset =
+          Charset.forName(Objects.requireNonNullElse(in.getBOMCharsetName(), "UTF-8"));
       String text = charset.newDecoder().decode(ByteBuffer.wrap(in.readAllBytes())).toString();
       require(text.indexOf(0) < 0, "it is not text: save it as UTF-8");
       return normalize(text);

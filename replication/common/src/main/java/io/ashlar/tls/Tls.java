@@ -91,12 +91,11 @@ public final class Tls {
     Map<String, Instant> known = revocations;
     return !known.isEmpty()
         && certificate(session)
-            .filter(
-                it ->
-                    nameIn(it)
-                        .map(known::get)
-                        .filter(latest -> !it.getNotBefore().toInstant().isAfter(latest))
-                        .isPresent())
+            .filter(it ->
+                nameIn(it)
+                    .map(known::get)
+                    .filter(latest -> !it.getNotBefore().toInstant().isAfter(latest))
+                    .isPresent())
             .isPresent();
   }
 
@@ -113,11 +112,10 @@ public final class Tls {
     AtomicReference<Built> last =
         new AtomicReference<>(new Built(identity(), built(builder.apply(this))));
     return () ->
-        last.updateAndGet(
-                it ->
-                    it.identity().equals(identity())
-                        ? it
-                        : new Built(identity(), built(builder.apply(this))))
+        last.updateAndGet(it ->
+                it.identity().equals(identity())
+                    ? it
+                    : new Built(identity(), built(builder.apply(this))))
             .context();
   }
 

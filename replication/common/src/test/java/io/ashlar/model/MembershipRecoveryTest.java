@@ -23,9 +23,8 @@ final class MembershipRecoveryTest {
   private static Membership membership(int epoch, long... inSync) {
     List<Member> members =
         java.util.Arrays.stream(inSync)
-            .mapToObj(
-                replica ->
-                    new Member(replica, node(replica), "pool", replica, ReplicaState.IN_SYNC, 0, 0))
+            .mapToObj(replica ->
+                new Member(replica, node(replica), "pool", replica, ReplicaState.IN_SYNC, 0, 0))
             .toList();
     return new Membership(
         7, epoch, Optional.empty(), Optional.empty(), 3, 5, members, List.of(), 0);

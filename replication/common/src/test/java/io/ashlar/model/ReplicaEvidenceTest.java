@@ -26,9 +26,8 @@ final class ReplicaEvidenceTest {
           3,
           OLD,
           LongStream.of(1, 2)
-              .mapToObj(
-                  it ->
-                      new Member(it, new NodeId("n" + it), "pool", it, ReplicaState.IN_SYNC, 0, 0))
+              .mapToObj(it ->
+                  new Member(it, new NodeId("n" + it), "pool", it, ReplicaState.IN_SYNC, 0, 0))
               .toList(),
           List.of(),
           0);

@@ -21,9 +21,8 @@ record PlantedBug(Detector detector, List<Edit> edits) {
     Map<String, Path> files = new TreeMap<>();
     try (Stream<Path> all = Files.walk(directory)) {
       all.filter(file -> file.toString().endsWith(EXTENSION))
-          .forEach(
-              file ->
-                  files.put(directory.relativize(file).toString().replace(EXTENSION, ""), file));
+          .forEach(file ->
+              files.put(directory.relativize(file).toString().replace(EXTENSION, ""), file));
     }
     return files;
   }

@@ -100,14 +100,13 @@ public final class DataDisk implements AutoCloseable {
    * @throws DiskRefusedException if it is too small
    */
   public void formatAnew(DiskIdentity identity) throws IOException {
-    judged(
-        () -> {
-          if (needsPartition()) {
-            disk.partition();
-          }
-          StoreFormat.formatAnew(disk, pool, identity, segmentBytes);
-          return identity;
-        });
+    judged(() -> {
+      if (needsPartition()) {
+        disk.partition();
+      }
+      StoreFormat.formatAnew(disk, pool, identity, segmentBytes);
+      return identity;
+    });
   }
 
   /** The LSN that opening the disk would recover. Changes nothing. Blocking. */
@@ -133,27 +132,26 @@ public final class DataDisk implements AutoCloseable {
   public LogStore open(
       DiskIdentity wanted, StoreOptions options, Optional<KeptMemory> memory, Timers timers)
       throws IOException {
-    return judged(
-        () -> {
-          if (needsPartition() && StoreFormat.usable(disk, pool, wanted, segmentBytes).isEmpty()) {
-            disk.partition();
-          }
-          DiskIdentity identity = StoreFormat.formatIfBlank(disk, pool, wanted, segmentBytes);
-          long begun = System.nanoTime();
-          LogStore store = openFormatted(options, memory, timers);
-          handedOn = true;
-          if (disk.isBlockDevice()) { // only now: the end of a truncated disk holds data
-            sign(identity);
-          }
-          node = options.node();
-          LOG.info(
-              "event=disk_opened disk={} path={} millis={} {}",
-              "%016x".formatted(store.identity().diskId()),
-              path,
-              NANOSECONDS.toMillis(System.nanoTime() - begun),
-              store.opened());
-          return store;
-        });
+    return judged(() -> {
+      if (needsPartition() && StoreFormat.usable(disk, pool, wanted, segmentBytes).isEmpty()) {
+        disk.partition();
+      }
+      DiskIdentity identity = StoreFormat.formatIfBlank(disk, pool, wanted, segmentBytes);
+      long begun = System.nanoTime();
+      LogStore store = openFormatted(options, memory, timers);
+      handedOn = true;
+      if (disk.isBlockDevice()) { // only now: the end of a truncated disk holds data
+        sign(identity);
+      }
+      node = options.node();
+      LOG.info(
+          "event=disk_opened disk={} path={} millis={} {}",
+          "%016x".formatted(store.identity().diskId()),
+          path,
+          NANOSECONDS.toMillis(System.nanoTime() - begun),
+          store.opened());
+      return store;
+    });
   }
 
   /** Only here is the disk known to be this node's own, which is when a rebuild is the remedy. */

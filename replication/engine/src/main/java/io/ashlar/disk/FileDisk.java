@@ -309,11 +309,10 @@ public final class FileDisk implements Disk {
 
   private Offload offloadTo(Executor diskLoop) {
     return (work, done) ->
-        diskLoop.execute(
-            () -> {
-              work.run();
-              complete(0, _ -> done.run());
-            });
+        diskLoop.execute(() -> {
+          work.run();
+          complete(0, _ -> done.run());
+        });
   }
 
   @Override
@@ -357,11 +356,10 @@ public final class FileDisk implements Disk {
    */
   void refreshSize(SizeProbe probe, Runnable done) {
     if (!closed) {
-      submit(
-          () -> {
-            sizeBytes = probe.usableBytes(fd, device);
-            complete(0, _ -> done.run());
-          });
+      submit(() -> {
+        sizeBytes = probe.usableBytes(fd, device);
+        complete(0, _ -> done.run());
+      });
     }
   }
 
@@ -498,12 +496,10 @@ public final class FileDisk implements Disk {
       int index = i;
       checkAligned(offsetsBytes[i], into[i]);
       check(!closed, "%s is closed", path);
-      replayThreads.execute(
-          () -> {
-            outcomes[index] =
-                FileDescriptorIo.read(fd, into[index], marginBytes + offsetsBytes[index]);
-            outstanding.countDown();
-          });
+      replayThreads.execute(() -> {
+        outcomes[index] = FileDescriptorIo.read(fd, into[index], marginBytes + offsetsBytes[index]);
+        outstanding.countDown();
+      });
     }
     return () -> {
       try {
@@ -536,14 +532,13 @@ public final class FileDisk implements Disk {
 
   @Override
   public void discard(long offsetBytes, long lengthBytes, Callback done) {
-    submit(
-        () -> {
-          int errno = discardNow(marginBytes + offsetBytes, lengthBytes);
-          if (errno != 0) {
-            LOG.info("event=disk_discard_refused path={} errno={}", path, errno);
-          }
-          complete(errno, done);
-        });
+    submit(() -> {
+      int errno = discardNow(marginBytes + offsetBytes, lengthBytes);
+      if (errno != 0) {
+        LOG.info("event=disk_discard_refused path={} errno={}", path, errno);
+      }
+      complete(errno, done);
+    });
   }
 
   @Override
@@ -604,12 +599,11 @@ public final class FileDisk implements Disk {
   }
 
   private void complete(int errno, Callback done) {
-    loop.execute(
-        () -> {
-          if (!closed) {
-            done.done(errno);
-          }
-        });
+    loop.execute(() -> {
+      if (!closed) {
+        done.done(errno);
+      }
+    });
   }
 
   private void work() {

@@ -153,11 +153,10 @@ public final class DataLoop implements Timers, Offload, Executor, Readiness, Aut
   @Override
   public void beside(Runnable work, Runnable done) {
     besides.execute(
-        guarded(
-            () -> {
-              work.run();
-              execute(done);
-            }));
+        guarded(() -> {
+          work.run();
+          execute(done);
+        }));
   }
 
   @Override

@@ -70,24 +70,22 @@ public final class LinkProbe {
             .connect(peer);
     Channel channel = connecting.channel();
     var _ =
-        connecting.addListener(
-            done -> {
-              if (!done.isSuccess()) {
-                result.complete(
-                    ProbeResult.of(isRefusal(done.cause()) ? Kind.REFUSED : Kind.TIMED_OUT));
-                return;
-              }
-              var _ =
-                  result.thenRun(
-                      () -> {
-                        var _ = channel.close();
-                      });
-              if (channel instanceof EpollSocketChannel) {
-                new LinkProbe(channel, result).poll();
-              } else {
-                result.complete(ProbeResult.of(Kind.PASSED));
-              }
-            });
+        connecting.addListener(done -> {
+          if (!done.isSuccess()) {
+            result.complete(
+                ProbeResult.of(isRefusal(done.cause()) ? Kind.REFUSED : Kind.TIMED_OUT));
+            return;
+          }
+          var _ =
+              result.thenRun(() -> {
+                var _ = channel.close();
+              });
+          if (channel instanceof EpollSocketChannel) {
+            new LinkProbe(channel, result).poll();
+          } else {
+            result.complete(ProbeResult.of(Kind.PASSED));
+          }
+        });
     return result;
   }
 

@@ -143,14 +143,13 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Link<Messa
     reader.enterPool(pool);
     var _ =
         loop.register(context.channel())
-            .addListener(
-                done -> {
-                  if (done.isSuccess()) {
-                    Bugs.guarded("link", () -> handler.opened(this)).run();
-                  } else {
-                    channelInactive(context);
-                  }
-                });
+            .addListener(done -> {
+              if (done.isSuccess()) {
+                Bugs.guarded("link", () -> handler.opened(this)).run();
+              } else {
+                channelInactive(context);
+              }
+            });
   }
 
   private long unsentBytes() {

@@ -114,16 +114,15 @@ public final class NettyTransport implements Connector<Message> {
                   }
                 })
             .connect(address)
-            .addListener(
-                done -> {
-                  if (!done.isSuccess()) {
-                    String reason =
-                        LinkProbe.isRefusal(done.cause())
-                            ? REFUSED
-                            : String.valueOf(done.cause().getMessage());
-                    Bugs.guarded("link", () -> handler.closed(null, reason)).run();
-                  }
-                });
+            .addListener(done -> {
+              if (!done.isSuccess()) {
+                String reason =
+                    LinkProbe.isRefusal(done.cause())
+                        ? REFUSED
+                        : String.valueOf(done.cause().getMessage());
+                Bugs.guarded("link", () -> handler.closed(null, reason)).run();
+              }
+            });
   }
 
   @Override
@@ -197,13 +196,11 @@ public final class NettyTransport implements Connector<Message> {
 
   /** Closes the connections that this worker has accepted. Any thread. */
   public void closeAccepted() {
-    loop.execute(
-        () ->
-            List.copyOf(accepted.keySet())
-                .forEach(
-                    channel -> {
-                      var _ = channel.close();
-                    }));
+    loop.execute(() ->
+        List.copyOf(accepted.keySet())
+            .forEach(channel -> {
+              var _ = channel.close();
+            }));
   }
 
   /** Takes connections ahead of the bootstrap's acceptor, which cannot choose their loop. */
@@ -265,11 +262,10 @@ public final class NettyTransport implements Connector<Message> {
     var _ =
         channel
             .closeFuture()
-            .addListener(
-                done -> {
-                  accepted.remove(channel);
-                  newcomers.remove(channel);
-                });
+            .addListener(done -> {
+              accepted.remove(channel);
+              newcomers.remove(channel);
+            });
   }
 
   /**

@@ -89,28 +89,25 @@ final class PoolClones implements ClonedStore.Sources {
 
   /** A coordinator learns only from a new handshake whether a replica is complete. */
   void tick(long nowNanos) {
-    clones.forEach(
-        (volume, clone) -> {
-          SourceState state = clone.store.sourceState();
-          if (state.isPending()
-              || !clone.machine.ready()
-              || clone.machine.meta().source().isEmpty()) {
-            return;
-          }
-          if (state != lastStates.getOrDefault(volume, SourceState.HERE)) {
-            lastStates.put(volume, state);
-            ports
-                .log()
-                .accept(
-                    volume,
-                    "event=source_%s source=%s"
-                        .formatted(
-                            state.name().toLowerCase(Locale.ROOT),
-                            clone.machine.meta().source().get().volume()));
-            clone.machine.partLost();
-          }
-          Culprit.replica(volume).run(() -> clone.store.checkSharedBlocks(nowNanos));
-        });
+    clones.forEach((volume, clone) -> {
+      SourceState state = clone.store.sourceState();
+      if (state.isPending() || !clone.machine.ready() || clone.machine.meta().source().isEmpty()) {
+        return;
+      }
+      if (state != lastStates.getOrDefault(volume, SourceState.HERE)) {
+        lastStates.put(volume, state);
+        ports
+            .log()
+            .accept(
+                volume,
+                "event=source_%s source=%s"
+                    .formatted(
+                        state.name().toLowerCase(Locale.ROOT),
+                        clone.machine.meta().source().get().volume()));
+        clone.machine.partLost();
+      }
+      Culprit.replica(volume).run(() -> clone.store.checkSharedBlocks(nowNanos));
+    });
   }
 
   @Override
@@ -153,21 +150,19 @@ final class PoolClones implements ClonedStore.Sources {
    */
   List<CloneSource> retain(VolumeId volume, List<Snapshot> wanted) {
     List<CloneSource> retained = new ArrayList<>();
-    clones.forEach(
-        (id, clone) ->
-            clone
-                .store
-                .meta()
-                .source()
-                .filter(it -> it.volume().equals(volume) && !wanted.contains(it.snapshot()))
-                .filter(it -> state(it) == SourceState.HERE || state(it).isPending())
-                .ifPresent(
-                    it -> {
-                      retained.add(it);
-                      if (!it.isShared()) {
-                        ports.timers().after(0, () -> startHydration(id));
-                      }
-                    }));
+    clones.forEach((id, clone) ->
+        clone
+            .store
+            .meta()
+            .source()
+            .filter(it -> it.volume().equals(volume) && !wanted.contains(it.snapshot()))
+            .filter(it -> state(it) == SourceState.HERE || state(it).isPending())
+            .ifPresent(it -> {
+              retained.add(it);
+              if (!it.isShared()) {
+                ports.timers().after(0, () -> startHydration(id));
+              }
+            }));
     return retained;
   }
 

@@ -119,19 +119,17 @@ public final class ReplicaHost {
   }
 
   private void forEachRunning(Consumer<ReplicaMachine> action) {
-    machines.forEach(
-        (volume, machine) -> {
-          if (!quarantined.test(volume)) {
-            Culprit.replica(volume).run(() -> action.accept(machine));
-          }
-        });
+    machines.forEach((volume, machine) -> {
+      if (!quarantined.test(volume)) {
+        Culprit.replica(volume).run(() -> action.accept(machine));
+      }
+    });
   }
 
   /** Starts a machine for every replica that is on the disk, and the ticking. */
   public void start() {
-    engine.listen(
-        volume ->
-            Culprit.replica(volume).run(() -> replica(volume).ifPresent(ReplicaMachine::partLost)));
+    engine.listen(volume ->
+        Culprit.replica(volume).run(() -> replica(volume).ifPresent(ReplicaMachine::partLost)));
     for (ReplicaStore store : engine.replicas()) {
       Culprit.replica(store.meta().volume()).run(() -> add(store, 0));
     }
@@ -382,11 +380,10 @@ public final class ReplicaHost {
 
   /** The same for a link that lives on {@code loop}, and for all pools; called there. */
   public Link.Handler<Message> incoming(Timers loop) {
-    return new RoutedLink(
-        first ->
-            first instanceof Forwarded.Open open
-                ? forwarded(open.volume(), loop)
-                : hostFor(first).incomingHere(loop));
+    return new RoutedLink(first ->
+        first instanceof Forwarded.Open open
+            ? forwarded(open.volume(), loop)
+            : hostFor(first).incomingHere(loop));
   }
 
   /** The node's coordinators that accept other nodes' requests. Any thread. */
@@ -397,11 +394,10 @@ public final class ReplicaHost {
   private Link.Handler<Message> forwarded(VolumeId volume, Timers loop) {
     return forwarding
         .find(volume)
-        .map(
-            server ->
-                loop.equals(server.loop())
-                    ? server.accept()
-                    : new CrossLoopLink(loop, server.loop(), server.accept()))
+        .map(server ->
+            loop.equals(server.loop())
+                ? server.accept()
+                : new CrossLoopLink(loop, server.loop(), server.accept()))
         .orElseGet(ForwardingServers::refusing);
   }
 
@@ -600,11 +596,10 @@ public final class ReplicaHost {
             done.run();
           }
         };
-    forEachRunning(
-        machine -> {
-          left[0]++;
-          machine.park(parked);
-        });
+    forEachRunning(machine -> {
+      left[0]++;
+      machine.park(parked);
+    });
     parked.run();
   }
 }

@@ -68,14 +68,13 @@ final class FileDiskTest {
     for (int i = 0; i < PAGES; i++) {
       results.add(new CompletableFuture<>());
     }
-    loop.execute(
-        () -> {
-          for (int i = 0; i < PAGES; i++) {
-            CompletableFuture<Integer> result = results.get(i);
-            call.make(i, buffers.get(i), result::complete);
-            assertThat(result).isNotDone();
-          }
-        });
+    loop.execute(() -> {
+      for (int i = 0; i < PAGES; i++) {
+        CompletableFuture<Integer> result = results.get(i);
+        call.make(i, buffers.get(i), result::complete);
+        assertThat(result).isNotDone();
+      }
+    });
     for (CompletableFuture<Integer> result : results) {
       assertThat(result.get(30, TimeUnit.SECONDS)).isZero();
     }
@@ -126,15 +125,13 @@ final class FileDiskTest {
   void closingWaitsForWhatIsUnderWay() throws Exception {
     FileDisk disk = open(true);
     CompletableFuture<Void> closed = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          disk.write(0, page(7), errno -> closed.completeExceptionally(new AssertionError()));
-          loop.execute(
-              () -> {
-                disk.close();
-                closed.complete(null);
-              });
-        });
+    loop.execute(() -> {
+      disk.write(0, page(7), errno -> closed.completeExceptionally(new AssertionError()));
+      loop.execute(() -> {
+        disk.close();
+        closed.complete(null);
+      });
+    });
     closed.get(30, TimeUnit.SECONDS);
     try (FileDisk again = open(true)) {
       ByteBuffer found = page(-1);

@@ -130,11 +130,10 @@ final class TlsLinkTest {
   private Seen connect(TlsIdentity as, NodeId to, int port, Message greeting) {
     Seen seen = new Seen(Optional.of(greeting));
     NettyTransport transport = transport(as);
-    loop.execute(
-        () -> {
-          transport.learn(to, new InetSocketAddress("127.0.0.1", port));
-          transport.connect(to, seen);
-        });
+    loop.execute(() -> {
+      transport.learn(to, new InetSocketAddress("127.0.0.1", port));
+      transport.connect(to, seen);
+    });
     return seen;
   }
 
@@ -241,16 +240,15 @@ final class TlsLinkTest {
           .after(
               200_000,
               () ->
-                  link.detach(
-                      detached -> {
-                        if (detached.isEmpty()) {
-                          move(link);
-                        } else {
-                          loops
-                              .get(next)
-                              .execute(() -> transports.get(next).adopt(detached.get(), this));
-                        }
-                      }));
+                  link.detach(detached -> {
+                    if (detached.isEmpty()) {
+                      move(link);
+                    } else {
+                      loops
+                          .get(next)
+                          .execute(() -> transports.get(next).adopt(detached.get(), this));
+                    }
+                  }));
     }
 
     @Override
@@ -295,11 +293,10 @@ final class TlsLinkTest {
           }
         };
     Channel listening = transport.listen(new InetSocketAddress("127.0.0.1", 0), () -> server);
-    loop.execute(
-        () -> {
-          transport.learn(N1, (InetSocketAddress) listening.localAddress());
-          transport.connect(N1, client);
-        });
+    loop.execute(() -> {
+      transport.learn(N1, (InetSocketAddress) listening.localAddress());
+      transport.connect(N1, client);
+    });
 
     for (int i = 0; i < blocks.size(); i++) {
       assertThat(arrived.poll(10, TimeUnit.SECONDS)).isEqualTo(i);
@@ -432,11 +429,10 @@ final class TlsLinkTest {
     int port = listen(server);
     NettyTransport transport = new NettyTransport(loop, pool, Optional.of(tls));
     tls.replace(identity(AUTHORITY, TlsNames.node("n2")));
-    loop.execute(
-        () -> {
-          transport.learn(N1, new InetSocketAddress("127.0.0.1", port));
-          transport.connect(N1, new Seen(Optional.of(GREETING)));
-        });
+    loop.execute(() -> {
+      transport.learn(N1, new InetSocketAddress("127.0.0.1", port));
+      transport.connect(N1, new Seen(Optional.of(GREETING)));
+    });
 
     assertThat(server.next()).isEqualTo("received " + GREETING);
   }

@@ -48,10 +48,8 @@ final class LargeTrimTest {
     BitSet trimmed = new BitSet();
     member
         .heard(WriteRange.class)
-        .forEach(
-            range ->
-                trimmed.flip(
-                    (int) range.firstBlock(), (int) (range.firstBlock() + range.blocks())));
+        .forEach(range ->
+            trimmed.flip((int) range.firstBlock(), (int) (range.firstBlock() + range.blocks())));
     trimmed.flip(5, 5 + BLOCKS / 2);
     assertThat(trimmed.cardinality()).as("blocks missed, repeated or outside the range").isZero();
   }

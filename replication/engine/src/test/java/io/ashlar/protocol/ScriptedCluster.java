@@ -145,11 +145,10 @@ public final class ScriptedCluster implements CoordinatorEffects {
 
   /** Keeps a read waiting, which gives the coordinator a reason to evict. */
   public void readUntilInSync(int replicas) {
-    passUntil(
-        _ -> {
-          var _ = read(0);
-          return membership().inSyncCount() == replicas;
-        });
+    passUntil(_ -> {
+      var _ = read(0);
+      return membership().inSyncCount() == replicas;
+    });
   }
 
   public void passUntil(Predicate<ScriptedCluster> happened) {
@@ -162,11 +161,10 @@ public final class ScriptedCluster implements CoordinatorEffects {
   /** The thread beside the loop; it begins with {@link #besideGoesOn}. */
   @Override
   public void beside(Runnable work, Runnable done) {
-    beside.add(
-        () -> {
-          work.run();
-          later(done);
-        });
+    beside.add(() -> {
+      work.run();
+      later(done);
+    });
   }
 
   public void besideGoesOn() {
@@ -263,19 +261,18 @@ public final class ScriptedCluster implements CoordinatorEffects {
 
   @Override
   public void compareAndSet(long expectedRevision, Membership next, RecordStore.Callback done) {
-    later(
-        () -> {
-          boolean fits = !recordIsOut && expectedRevision == record.revision();
-          if (fits) {
-            assertThat(MembershipRules.refusal(self, membership(), next)).isEmpty();
-            adopt(next);
-            if (goesOutAt.test(next)) {
-              recordIsOut = true;
-              goesOutAt = any -> false;
-            }
-          }
-          answer(done, fits);
-        });
+    later(() -> {
+      boolean fits = !recordIsOut && expectedRevision == record.revision();
+      if (fits) {
+        assertThat(MembershipRules.refusal(self, membership(), next)).isEmpty();
+        adopt(next);
+        if (goesOutAt.test(next)) {
+          recordIsOut = true;
+          goesOutAt = any -> false;
+        }
+      }
+      answer(done, fits);
+    });
   }
 
   private void answer(RecordStore.Callback done, boolean good) {

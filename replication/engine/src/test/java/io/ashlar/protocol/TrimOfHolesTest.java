@@ -33,11 +33,10 @@ final class TrimOfHolesTest {
         new ChangedExtents(
             List.of(new ChangedExtents.Range(extent, extent + 1, 1, true)),
             (GROUPS - 2) * GROUP_BLOCKS / 64);
-    member.answerKeptBack(
-        request ->
-            request instanceof Sweep.ListChanges
-                ? new Sweep.Changes(request.request(), 1, page, new Sweep.Sizes(1, 1, 1, 0))
-                : member.answerTo(request));
+    member.answerKeptBack(request ->
+        request instanceof Sweep.ListChanges
+            ? new Sweep.Changes(request.request(), 1, page, new Sweep.Sizes(1, 1, 1, 0))
+            : member.answerTo(request));
   }
 
   private List<Long> trimmedGroups() {

@@ -165,17 +165,15 @@ final class CrossLoopTest {
   void aDeviceExecutesExactlyWhatPrecedesTheEndOfTheSession() throws Exception {
     BlockDevice device = new CrossLoopDevice(new Register(), far, near);
 
-    near.execute(
-        () -> {
-          long session = device.openSession();
-          for (int i = 0; i < COUNT; i++) {
-            device.submit(session, request(payload(nearPool, i), (_, _) -> {}));
-            device.submit(session, request(null, (_, data) -> echoed.add(take(data))));
-          }
-          device.endSession(session);
-          device.submit(
-              session, request(payload(nearPool, 0), (status, _) -> ended.complete(status)));
-        });
+    near.execute(() -> {
+      long session = device.openSession();
+      for (int i = 0; i < COUNT; i++) {
+        device.submit(session, request(payload(nearPool, i), (_, _) -> {}));
+        device.submit(session, request(null, (_, data) -> echoed.add(take(data))));
+      }
+      device.endSession(session);
+      device.submit(session, request(payload(nearPool, 0), (status, _) -> ended.complete(status)));
+    });
 
     assertEchoedInOrderWithoutLeaks();
     assertThat(ended).isCompletedWithValue(BlockRequest.Status.SHUT_DOWN);
@@ -194,11 +192,9 @@ final class CrossLoopTest {
   @Test
   void onlyTheKnownMessagesCarryPayloads() {
     assertThat(Message.class.getDeclaredClasses())
-        .filteredOn(
-            type ->
-                Stream.of(type.getDeclaredFields())
-                    .anyMatch(
-                        it -> it.getType() == BlockRun.class || it.getType() == Payload.class))
+        .filteredOn(type ->
+            Stream.of(type.getDeclaredFields())
+                .anyMatch(it -> it.getType() == BlockRun.class || it.getType() == Payload.class))
         .containsExactlyInAnyOrder(Message.Write.class, Message.Data.class);
   }
 }

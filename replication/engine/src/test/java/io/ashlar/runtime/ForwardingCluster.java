@@ -334,26 +334,24 @@ final class ForwardingCluster implements RecordStore {
       if (message instanceof Forwarded it && it.payload() != null) {
         firstBytesSent.add(it.payload().view().get(0));
       }
-      transmit(
-          () -> {
-            if (peer.closed) {
-              message.discard();
-            } else {
-              peer.handler.received(peer, message);
-            }
-          });
+      transmit(() -> {
+        if (peer.closed) {
+          message.discard();
+        } else {
+          peer.handler.received(peer, message);
+        }
+      });
     }
 
     @Override
     public void close() {
       closed = true;
-      transmit(
-          () -> {
-            if (!peer.closed) {
-              peer.closed = true;
-              peer.handler.closed(peer, "closed");
-            }
-          });
+      transmit(() -> {
+        if (!peer.closed) {
+          peer.closed = true;
+          peer.handler.closed(peer, "closed");
+        }
+      });
     }
   }
 }

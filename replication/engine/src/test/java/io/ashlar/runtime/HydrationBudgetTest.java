@@ -14,11 +14,10 @@ final class HydrationBudgetTest {
     HydrationBudget budget = new HydrationBudget(events::now, events::after);
     List<Long> starts = new ArrayList<>();
     for (int clone = 0; clone < 3; clone++) {
-      budget.admit(
-          end -> {
-            starts.add(events.now());
-            events.after(10, end);
-          });
+      budget.admit(end -> {
+        starts.add(events.now());
+        events.after(10, end);
+      });
     }
     events.runUntil(100);
 

@@ -145,9 +145,8 @@ final class VolumeCoordinatorTest {
     List<String> told = new ArrayList<>();
     host.create(meta(SOURCE, 1, 4), problem -> told.add("made " + problem.isEmpty()));
     assertThatNoException()
-        .isThrownBy(
-            () ->
-                host.create(meta(SOURCE, 1, 4), problem -> told.add("there " + problem.isEmpty())));
+        .isThrownBy(() ->
+            host.create(meta(SOURCE, 1, 4), problem -> told.add("there " + problem.isEmpty())));
     host.create(meta(SOURCE, 2, 4), problem -> told.add("another " + problem.isEmpty()));
     host.delete(SOURCE, 1, problem -> told.add("deleted " + problem.isEmpty()));
     host.delete(SOURCE, 1, problem -> told.add("gone " + store.replica(SOURCE).isEmpty()));

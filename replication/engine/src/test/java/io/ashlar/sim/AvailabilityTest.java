@@ -21,12 +21,9 @@ final class AvailabilityTest {
           .orElseThrow();
 
   private SimSummary faults(boolean atAttachedNode, Consumer<Availability> faults) {
-    assertThatCode(
-            () ->
-                cluster.runWith(
-                    () ->
-                        faults.accept(
-                            new Availability(cluster, new SimRng(1), node(atAttachedNode)))))
+    assertThatCode(() ->
+            cluster.runWith(() ->
+                faults.accept(new Availability(cluster, new SimRng(1), node(atAttachedNode)))))
         .doesNotThrowAnyException();
     return cluster.summary();
   }

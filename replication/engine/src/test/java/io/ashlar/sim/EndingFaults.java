@@ -114,12 +114,11 @@ final class EndingFaults {
   private long withOldestTail(ReplicaStore store, List<Long> disks) {
     return Collections.min(
         disks,
-        Comparator.comparingLong(
-            disk ->
-                StoreProbe.newestBlock(store, disk, cluster.options().blocks()).stream()
-                    .map(block -> StoreProbe.version(store, block))
-                    .findFirst()
-                    .orElse(Long.MAX_VALUE)));
+        Comparator.comparingLong(disk ->
+            StoreProbe.newestBlock(store, disk, cluster.options().blocks()).stream()
+                .map(block -> StoreProbe.version(store, block))
+                .findFirst()
+                .orElse(Long.MAX_VALUE)));
   }
 
   /** True after a discarded move, but not after a discarded write or repair. */
@@ -212,10 +211,9 @@ final class EndingFaults {
     boolean dryRun = rng.fork("dry run").oneIn(2);
     cluster
         .records()
-        .change(
-            old ->
-                MembershipRules.rollingBack(without(old), wanted.number())
-                    .withRollbackUnstarted(dryRun));
+        .change(old ->
+            MembershipRules.rollingBack(without(old), wanted.number())
+                .withRollbackUnstarted(dryRun));
     operator.attachAgain();
     if (rng.oneIn(2)) {
       cluster.events().runUntil(cluster.events().now() + rng.between(0, SimCluster.SECOND / 20));

@@ -131,13 +131,12 @@ final class History {
 
   /** Checks every unit. */
   void check() {
-    byUnit.forEach(
-        (unit, ops) -> {
-          List<Op> relevant = ops.stream().filter(op -> !op.dropped).toList();
-          if (!LinearChecker.linearizable(relevant)) {
-            throw new SimFailure("unit " + unit + " is not linearizable:" + text(relevant));
-          }
-        });
+    byUnit.forEach((unit, ops) -> {
+      List<Op> relevant = ops.stream().filter(op -> !op.dropped).toList();
+      if (!LinearChecker.linearizable(relevant)) {
+        throw new SimFailure("unit " + unit + " is not linearizable:" + text(relevant));
+      }
+    });
   }
 
   /**

@@ -289,8 +289,7 @@ final class LinkedCloneTest {
   @Test
   void aSweepToleratesWritesSnapshotsAndFlattening() {
     assertThat(LongStream.range(0, 3))
-        .allSatisfy(
-            seed ->
-                new SweepChurn(cluster(seed, DiskProfile.HDD)).linked(1 + (int) (seed % 3)).run());
+        .allSatisfy(seed ->
+            new SweepChurn(cluster(seed, DiskProfile.HDD)).linked(1 + (int) (seed % 3)).run());
   }
 }

@@ -54,11 +54,10 @@ final class LivenessTest {
   @Test
   void aSweepToleratesWritesAndSnapshotsOnTheExtentsThatItCopies() {
     assertThat(LongStream.range(0, 4))
-        .allSatisfy(
-            seed ->
-                new SweepChurn(
-                        new LiveCluster(new SimRng(seed), DiskProfile.HDD, LinkProfile.GIGABIT, 0))
-                    .run());
+        .allSatisfy(seed ->
+            new SweepChurn(
+                    new LiveCluster(new SimRng(seed), DiskProfile.HDD, LinkProfile.GIGABIT, 0))
+                .run());
   }
 
   @Test

@@ -184,10 +184,9 @@ final class Nemesis {
         membership.members().stream()
             .filter(it -> it.inSync() && !it.leaving() && !it.node().equals(node.id()))
             .filter(it -> SimChecks.trusted(cluster.node(it.node()), it))
-            .filter(
-                it ->
-                    cluster.records().possibleSets().stream()
-                        .allMatch(set -> set.contains(it.replica())))
+            .filter(it ->
+                cluster.records().possibleSets().stream()
+                    .allMatch(set -> set.contains(it.replica())))
             .count();
     return calm && others > 0;
   }
@@ -389,25 +388,24 @@ final class Nemesis {
         .view()
         .membership()
         .attachment()
-        .ifPresent(
-            attachment -> {
-              SimNode consumer = cluster.node(attachment.node());
-              cluster.summary().partitions++;
-              cluster.note("cut consumer " + consumer.id());
-              for (SimNode other : cluster.nodes()) {
-                if (other != consumer) {
-                  cluster.network().cut(consumer.id(), other.id());
-                  cluster.network().cut(other.id(), consumer.id());
-                }
-              }
-              consumer.cutFromStore(true);
-              cluster.move();
-              // Long enough for the lease to end, the volume to move, and the old reader to go on
-              // reading.
-              long length = rng.between(SECOND, 16 * SECOND);
-              exclusiveUntil = cluster.events().now() + length;
-              healAfter(length);
-            });
+        .ifPresent(attachment -> {
+          SimNode consumer = cluster.node(attachment.node());
+          cluster.summary().partitions++;
+          cluster.note("cut consumer " + consumer.id());
+          for (SimNode other : cluster.nodes()) {
+            if (other != consumer) {
+              cluster.network().cut(consumer.id(), other.id());
+              cluster.network().cut(other.id(), consumer.id());
+            }
+          }
+          consumer.cutFromStore(true);
+          cluster.move();
+          // Long enough for the lease to end, the volume to move, and the old reader to go on
+          // reading.
+          long length = rng.between(SECOND, 16 * SECOND);
+          exclusiveUntil = cluster.events().now() + length;
+          healAfter(length);
+        });
   }
 
   /** Stops, and mends everything. */

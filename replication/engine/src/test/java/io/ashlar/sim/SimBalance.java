@@ -61,11 +61,10 @@ final class SimBalance {
     store
         .replica(SimCluster.VOLUME)
         .filter(part -> part.reserve(blocks))
-        .ifPresent(
-            part ->
-                cluster
-                    .events()
-                    .after(rng.between(SECOND / 10, 3 * SECOND), () -> part.unreserve(blocks)));
+        .ifPresent(part ->
+            cluster
+                .events()
+                .after(rng.between(SECOND / 10, 3 * SECOND), () -> part.unreserve(blocks)));
   }
 
   private void logged(SimNode node, String event) {

@@ -153,19 +153,18 @@ final class SimChecks {
             .incomplete()
             .orElseThrow(() -> new SimFailure("I6: it forgot too early that it was half copied"))
             .base();
-    acknowledged.forEach(
-        (extent, written) -> {
-          long known = StoreProbe.extentVersion(joined, extent);
-          // A promotion may have undone it: then the others do not know of it either.
-          boolean counts =
-              others.stream().allMatch(it -> StoreProbe.extentVersion(it, extent) >= written);
-          if (known < written && written > base && counts) {
-            throw new SimFailure(
-                String.format(
-                    "I14: replica %x joined, has version %x for extent %s, where %x was written",
-                    joined.meta().replica(), known, extent, written));
-          }
-        });
+    acknowledged.forEach((extent, written) -> {
+      long known = StoreProbe.extentVersion(joined, extent);
+      // A promotion may have undone it: then the others do not know of it either.
+      boolean counts =
+          others.stream().allMatch(it -> StoreProbe.extentVersion(it, extent) >= written);
+      if (known < written && written > base && counts) {
+        throw new SimFailure(
+            String.format(
+                "I14: replica %x joined, has version %x for extent %s, where %x was written",
+                joined.meta().replica(), known, extent, written));
+      }
+    });
   }
 
   // ---- failure mode

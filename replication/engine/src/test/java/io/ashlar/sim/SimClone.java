@@ -205,9 +205,8 @@ final class SimClone {
             .replica(SOURCE)
             .filter(machine -> machine.ready() && !(needed && machine.whole()))
             .filter(_ -> !linked || !isInSync(node))
-            .ifPresent(
-                machine ->
-                    node.replicas().delete(SOURCE, machine.meta().incarnation(), ignored -> {}));
+            .ifPresent(machine ->
+                node.replicas().delete(SOURCE, machine.meta().incarnation(), ignored -> {}));
       }
     }
     cluster.events().after(SimCluster.SECOND, this::giveUp);

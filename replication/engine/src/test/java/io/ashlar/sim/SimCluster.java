@@ -180,14 +180,13 @@ public final class SimCluster {
 
   /** Runs with these faults instead of the usual ones, and without the disasters. */
   SimSummary runWith(Runnable faults) {
-    return summarized(
-        () -> {
-          begin();
-          events.runUntil(events.now() + 10 * SECOND);
-          faults.run();
-          quietPhase();
-          check();
-        });
+    return summarized(() -> {
+      begin();
+      events.runUntil(events.now() + 10 * SECOND);
+      faults.run();
+      quietPhase();
+      check();
+    });
   }
 
   private void allPhases() {
@@ -416,14 +415,13 @@ public final class SimCluster {
     for (SimNode node : nodes.values()) {
       text.append("\n  ").append(node.id()).append(node.up() ? " up" : " down");
       node.coordinator()
-          .ifPresent(
-              it ->
-                  text.append(" coordinator ")
-                      .append(it.state())
-                      .append(" waits for: ")
-                      .append(it.machine().waitingFor())
-                      .append(" join: ")
-                      .append(it.machine().progress()));
+          .ifPresent(it ->
+              text.append(" coordinator ")
+                  .append(it.state())
+                  .append(" waits for: ")
+                  .append(it.machine().waitingFor())
+                  .append(" join: ")
+                  .append(it.machine().progress()));
     }
     return text.toString();
   }

@@ -71,11 +71,10 @@ final class SimCoverage {
 
   private static void add(
       Map<String, Map<Object, Long>> table, Map<String, Map<Object, Long>> other) {
-    other.forEach(
-        (event, times) -> {
-          Map<Object, Long> sum = table.computeIfAbsent(event, any -> new HashMap<>());
-          times.forEach((state, count) -> sum.merge(state, count, Long::sum));
-        });
+    other.forEach((event, times) -> {
+      Map<Object, Long> sum = table.computeIfAbsent(event, any -> new HashMap<>());
+      times.forEach((state, count) -> sum.merge(state, count, Long::sum));
+    });
   }
 
   @Override
@@ -87,14 +86,13 @@ final class SimCoverage {
   private static String text(String machine, List<?> states, Map<String, Map<Object, Long>> table) {
     StringBuilder text = new StringBuilder("%-14s".formatted(machine));
     states.forEach(state -> text.append(" %13s".formatted(state)));
-    table.forEach(
-        (event, times) -> {
-          text.append("\n%-14s".formatted(event));
-          for (Object state : states) {
-            Long count = times.get(state);
-            text.append(" %13s".formatted(count == null ? "-" : count));
-          }
-        });
+    table.forEach((event, times) -> {
+      text.append("\n%-14s".formatted(event));
+      for (Object state : states) {
+        Long count = times.get(state);
+        text.append(" %13s".formatted(count == null ? "-" : count));
+      }
+    });
     return text.append('\n').toString();
   }
 }

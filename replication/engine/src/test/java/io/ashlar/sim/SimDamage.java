@@ -273,14 +273,12 @@ final class SimDamage {
   private boolean isOnlyCopy(SimNode node) {
     Membership membership = cluster.records().view().membership();
     return cluster.records().possibleSets().stream()
-        .anyMatch(
-            set ->
-                membership.members().stream()
-                    .filter(it -> set.contains(it.replica()) && !it.node().equals(node.id()))
-                    .noneMatch(
-                        it ->
-                            cluster.node(it.node()).up()
-                                && SimChecks.trusted(cluster.node(it.node()), it)));
+        .anyMatch(set ->
+            membership.members().stream()
+                .filter(it -> set.contains(it.replica()) && !it.node().equals(node.id()))
+                .noneMatch(it ->
+                    cluster.node(it.node()).up()
+                        && SimChecks.trusted(cluster.node(it.node()), it)));
   }
 
   /** Every damaged copy was found, read or not, and is good again, or not needed any more. */

@@ -451,14 +451,13 @@ public final class SimDisk implements Disk {
   @Override
   public Optional<Offload> offload() {
     return offloads
-        ? Optional.of(
-            (work, done) ->
-                later(
-                    0,
-                    () -> {
-                      work.run();
-                      later(0, done);
-                    }))
+        ? Optional.of((work, done) ->
+            later(
+                0,
+                () -> {
+                  work.run();
+                  later(0, done);
+                }))
         : Optional.empty();
   }
 

@@ -133,13 +133,12 @@ final class SimLinks {
     reporters
         .get(from)
         .histories
-        .forEach(
-            (to, history) -> {
-              LinkQuality link = history.quality(now()).since(Long.MAX_VALUE);
-              if (settled.contains(to) || link.isFlapping()) {
-                links.put(to, link);
-              }
-            });
+        .forEach((to, history) -> {
+          LinkQuality link = history.quality(now()).since(Long.MAX_VALUE);
+          if (settled.contains(to) || link.isFlapping()) {
+            links.put(to, link);
+          }
+        });
     return links;
   }
 
@@ -176,10 +175,8 @@ final class SimLinks {
 
   private Optional<PeerAdvice> advice(SimNode caller) {
     return Optional.of(caller.id())
-        .map(
-            it ->
-                graph.advice(
-                    it, members().map(Member::node).toList(), node -> !isAlive(node), false));
+        .map(it ->
+            graph.advice(it, members().map(Member::node).toList(), node -> !isAlive(node), false));
   }
 
   /** Empty unless links block the volume on that node. */

@@ -153,22 +153,20 @@ public final class SimMedium {
 
   /** Of these writes, those to this place are durable from now on. */
   void makeDurable(long count, long offsetBytes, long lengthBytes) {
-    makeDurable(
-        write ->
-            write.number <= count
-                && write.offsetBytes < offsetBytes + lengthBytes
-                && write.offsetBytes + write.bytes.length > offsetBytes);
+    makeDurable(write ->
+        write.number <= count
+            && write.offsetBytes < offsetBytes + lengthBytes
+            && write.offsetBytes + write.bytes.length > offsetBytes);
   }
 
   private void makeDurable(Predicate<Unsynced> synced) {
-    unsynced.removeIf(
-        write -> {
-          if (synced.test(write)) {
-            durable.write(write.offsetBytes, write.bytes, 0, write.bytes.length);
-            return true;
-          }
-          return false;
-        });
+    unsynced.removeIf(write -> {
+      if (synced.test(write)) {
+        durable.write(write.offsetBytes, write.bytes, 0, write.bytes.length);
+        return true;
+      }
+      return false;
+    });
   }
 
   /** Each sector of each unsynced write is kept, dropped or torn; what is left is durable. */

@@ -356,12 +356,11 @@ public final class SimNetwork {
 
     private void readNext() {
       SimLoop reading = loop;
-      reading.run(
-          () -> {
-            if (!detached && reading == loop && !unread.isEmpty()) {
-              unread.remove().run();
-            }
-          });
+      reading.run(() -> {
+        if (!detached && reading == loop && !unread.isEmpty()) {
+          unread.remove().run();
+        }
+      });
     }
 
     @Override
@@ -424,14 +423,13 @@ public final class SimNetwork {
     /** The link is no more, as seen from this end. */
     void breakDown(String reason) {
       if (!closed) {
-        arrived(
-            () -> {
-              if (!closed) {
-                closed = true;
-                ends.remove(this);
-                handler.closed(this, reason);
-              }
-            });
+        arrived(() -> {
+          if (!closed) {
+            closed = true;
+            ends.remove(this);
+            handler.closed(this, reason);
+          }
+        });
       }
     }
   }

@@ -254,16 +254,14 @@ public final class SimNode {
   void kill() {
     if (up) {
       crashDisks();
-      client.ifPresent(
-          it -> {
-            unanswered = it.unanswered();
-            unansweredGeneration = cluster.records().view().membership().generation();
-          });
-      route.ifPresent(
-          it -> {
-            unanswered = it.unanswered();
-            unansweredGeneration = it.generation;
-          });
+      client.ifPresent(it -> {
+        unanswered = it.unanswered();
+        unansweredGeneration = cluster.records().view().membership().generation();
+      });
+      route.ifPresent(it -> {
+        unanswered = it.unanswered();
+        unansweredGeneration = it.generation;
+      });
       end();
     }
   }
@@ -280,16 +278,15 @@ public final class SimNode {
   void stop(Runnable ended) {
     replicas.prepareNodeStop();
     replicas.stop();
-    replicas.park(
-        () ->
-            cluster
-                .events()
-                .after(
-                    0,
-                    () -> {
-                      kill();
-                      ended.run();
-                    }));
+    replicas.park(() ->
+        cluster
+            .events()
+            .after(
+                0,
+                () -> {
+                  kill();
+                  ended.run();
+                }));
   }
 
   private void end() {

@@ -103,16 +103,13 @@ final class SimOperator {
     Optional<VolumeView> done =
         cluster
             .records()
-            .change(
-                old ->
-                    old.withAttachment(SimCluster.attachment(node), old.generation() + 1)
-                        .withEpoch(old.epoch() + 1));
-    done.ifPresent(
-        view -> {
-          cluster.note(
-              "attached to " + node.id() + " generation " + view.membership().generation());
-          node.openCoordinator(SimCluster.VOLUME, SimCluster.generation(view.membership()));
-        });
+            .change(old ->
+                old.withAttachment(SimCluster.attachment(node), old.generation() + 1)
+                    .withEpoch(old.epoch() + 1));
+    done.ifPresent(view -> {
+      cluster.note("attached to " + node.id() + " generation " + view.membership().generation());
+      node.openCoordinator(SimCluster.VOLUME, SimCluster.generation(view.membership()));
+    });
   }
 
   /** Nobody uses the volume any more: its coordinator closes and leaves the record. */
@@ -162,11 +159,10 @@ final class SimOperator {
     Optional<VolumeView> fenced =
         cluster
             .records()
-            .change(
-                old ->
-                    old.withAttachment(Optional.empty(), old.generation() + 1)
-                        .withCoordinator(Optional.empty())
-                        .withEpoch(old.epoch() + 1));
+            .change(old ->
+                old.withAttachment(Optional.empty(), old.generation() + 1)
+                    .withCoordinator(Optional.empty())
+                    .withEpoch(old.epoch() + 1));
     if (fenced.isPresent()) {
       moving = true;
       cluster.records().fencing(cluster.multiAttached());

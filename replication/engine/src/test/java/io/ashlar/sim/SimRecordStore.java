@@ -204,13 +204,12 @@ public final class SimRecordStore {
       throw new SimFailure("the in-sync set is empty");
     }
     next.coordinator()
-        .ifPresent(
-            coordinator -> {
-              Long known = instanceOfEpoch.putIfAbsent(next.epoch(), coordinator.instance());
-              if (known != null && known != coordinator.instance()) {
-                throw new SimFailure("I1: epoch " + next.epoch() + " names two coordinators");
-              }
-            });
+        .ifPresent(coordinator -> {
+          Long known = instanceOfEpoch.putIfAbsent(next.epoch(), coordinator.instance());
+          if (known != null && known != coordinator.instance()) {
+            throw new SimFailure("I1: epoch " + next.epoch() + " names two coordinators");
+          }
+        });
     swaps++;
     view = withMembership(next, view.revision() + 1);
     changed.run();
@@ -314,10 +313,9 @@ public final class SimRecordStore {
         return false;
       }
       MembershipRules.refusal(caller, view.membership(), next)
-          .ifPresent(
-              reason -> {
-                throw new SimFailure("the record's rules refuse a change: " + reason);
-              });
+          .ifPresent(reason -> {
+            throw new SimFailure("the record's rules refuse a change: " + reason);
+          });
       set(next);
       return true;
     }

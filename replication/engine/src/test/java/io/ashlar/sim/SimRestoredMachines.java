@@ -239,11 +239,10 @@ final class SimRestoredMachines {
   private void acceptLoss() {
     List<SimNode> complete = images.keySet().stream().filter(it -> replicaOn(it).whole()).toList();
     if (complete.isEmpty()) {
-      originals.forEach(
-          (node, original) -> {
-            node.powerLoss();
-            node.restore(original);
-          });
+      originals.forEach((node, original) -> {
+        node.powerLoss();
+        node.restore(original);
+      });
       startAllBut(List.of());
       return;
     }
@@ -266,13 +265,11 @@ final class SimRestoredMachines {
     var _ =
         cluster
             .records()
-            .change(
-                old ->
-                    MembershipRules.promoted(
-                        old.withMember(
-                            replica,
-                            it -> it.withState(ReplicaState.OUTDATED).withLastInSync(common)),
-                        replica));
+            .change(old ->
+                MembershipRules.promoted(
+                    old.withMember(
+                        replica, it -> it.withState(ReplicaState.OUTDATED).withLastInSync(common)),
+                    replica));
     operator.attachAgain(chosen);
   }
 
@@ -290,10 +287,8 @@ final class SimRestoredMachines {
       var _ =
           cluster
               .records()
-              .change(
-                  it ->
-                      MembershipRules.aboveEpoch(it, latest.epoch())
-                          .withSnapshots(latest.snapshots()));
+              .change(it ->
+                  MembershipRules.aboveEpoch(it, latest.epoch()).withSnapshots(latest.snapshots()));
     }
     var _ = cluster.records().change(MembershipRules::fenced);
     cluster.summary().restoredStores++;

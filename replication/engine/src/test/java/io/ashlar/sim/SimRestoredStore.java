@@ -120,11 +120,8 @@ final class SimRestoredStore {
       if (node.up()) {
         node.replicas().replica(SimCluster.VOLUME).ifPresent(it -> copies.add(copy(node, it)));
         node.coordinator()
-            .flatMap(
-                it ->
-                    it.machine()
-                        .view()
-                        .filter(view -> view.membership().names(it.self().instance())))
+            .flatMap(it ->
+                it.machine().view().filter(view -> view.membership().names(it.self().instance())))
             .ifPresent(view -> coordinators.add(view.membership()));
       }
     }

@@ -125,10 +125,9 @@ final class SimSnapshots {
     if (!there.isEmpty() && there.getLast().number() > number) {
       cluster
           .serving()
-          .ifPresent(
-              coordinator ->
-                  coordinator.takeSnapshot(
-                      number, taken -> cluster.note("late " + number + ": " + taken)));
+          .ifPresent(coordinator ->
+              coordinator.takeSnapshot(
+                  number, taken -> cluster.note("late " + number + ": " + taken)));
     }
   }
 

@@ -67,12 +67,11 @@ final class SimulationTest {
   @Tag("slow")
   void acknowledgedWritesSurviveFaultsWhileSeveralNodesWrite() {
     SimSummary all = new SimSummary();
-    assertThatCode(
-            () ->
-                LongStream.range(0, Long.getLong("sim.seeds", 60) / 3)
-                    .parallel()
-                    .mapToObj(i -> new SimCluster(Workload.MULTI_ATTACH.seed(i), false).run())
-                    .forEachOrdered(all::add))
+    assertThatCode(() ->
+            LongStream.range(0, Long.getLong("sim.seeds", 60) / 3)
+                .parallel()
+                .mapToObj(i -> new SimCluster(Workload.MULTI_ATTACH.seed(i), false).run())
+                .forEachOrdered(all::add))
         .doesNotThrowAnyException();
 
     assertThat(List.of(all.forwarded, all.handovers, all.fencedAlone, all.failovers))
@@ -85,12 +84,11 @@ final class SimulationTest {
     long withheld =
         LongStream.range(0, Long.getLong("sim.seeds", 60) / 3)
             .parallel()
-            .map(
-                i -> {
-                  SimCluster cluster = new SimCluster(Workload.WITHHOLDING.seed(i), false);
-                  cluster.run();
-                  return cluster.records().withheld();
-                })
+            .map(i -> {
+              SimCluster cluster = new SimCluster(Workload.WITHHOLDING.seed(i), false);
+              cluster.run();
+              return cluster.records().withheld();
+            })
             .sum();
 
     assertThat(withheld).isPositive();

@@ -134,10 +134,9 @@ final class MessageCodecTest {
       ByteBuffer head = frame.head().duplicate().order(java.nio.ByteOrder.LITTLE_ENDIAN);
       head.put(entry + BodyWriter.ENTRY_CODEC_AT, (byte) wrong[0]);
       head.putInt(entry + BodyWriter.ENTRY_STORED_BYTES_AT, wrong[1]);
-      assertThatThrownBy(
-              () ->
-                  new BodyReader(head.slice(runOf(head), head.limit() - runOf(head)))
-                      .run(frame.payload()))
+      assertThatThrownBy(() ->
+              new BodyReader(head.slice(runOf(head), head.limit() - runOf(head)))
+                  .run(frame.payload()))
           .as("codec %s, %s bytes", wrong[0], wrong[1])
           .isInstanceOf(FrameException.class)
           .hasMessageContaining(wrong[0] == 3 ? "codec" : "stored bytes");

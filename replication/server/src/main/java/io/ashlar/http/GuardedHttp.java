@@ -30,14 +30,13 @@ public final class GuardedHttp implements AutoCloseable {
 
   private GuardedHttp(Consumer<JavalinConfig> routes, Consumer<JavalinConfig> place) {
     server =
-        Javalin.create(
-            config -> {
-              config.startup.showJavalinBanner = false;
-              config.concurrency.useVirtualThreads = true;
-              config.events.serverStarting(() -> guard.watch(server().jettyServer().server()));
-              place.accept(config);
-              routes.accept(config);
-            });
+        Javalin.create(config -> {
+          config.startup.showJavalinBanner = false;
+          config.concurrency.useVirtualThreads = true;
+          config.events.serverStarting(() -> guard.watch(server().jettyServer().server()));
+          place.accept(config);
+          routes.accept(config);
+        });
     server.start();
   }
 
@@ -90,14 +89,13 @@ public final class GuardedHttp implements AutoCloseable {
         new GuardedHttp(
             routes,
             config ->
-                config.jetty.addConnector(
-                    (jetty, configuration) -> {
-                      UnixDomainServerConnector connector =
-                          new UnixDomainServerConnector(
-                              jetty, new HttpConnectionFactory(configuration));
-                      connector.setUnixDomainPath(socket);
-                      return connector;
-                    }));
+                config.jetty.addConnector((jetty, configuration) -> {
+                  UnixDomainServerConnector connector =
+                      new UnixDomainServerConnector(
+                          jetty, new HttpConnectionFactory(configuration));
+                  connector.setUnixDomainPath(socket);
+                  return connector;
+                }));
     Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
     return http;
   }

@@ -36,13 +36,12 @@ final class AnyProtocol {
   private void noise(SplittableRandom random) throws IOException {
     for (int i = 0; i < 20; i++) {
       var _ =
-          sentAway(
-              () -> {
-                try (Connection connection = Connection.open(address)) {
-                  connection.write(bytes(random, 1 + random.nextInt(1 << random.nextInt(1, 21))));
-                  connection.isClosedWithin(0);
-                }
-              });
+          sentAway(() -> {
+            try (Connection connection = Connection.open(address)) {
+              connection.write(bytes(random, 1 + random.nextInt(1 << random.nextInt(1, 21))));
+              connection.isClosedWithin(0);
+            }
+          });
     }
     try (Connection connection = Connection.open(address)) {
       connection.write(bytes(random, NOISE_BYTES_MAX));

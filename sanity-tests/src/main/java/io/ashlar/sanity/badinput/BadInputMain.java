@@ -207,9 +207,8 @@ public final class BadInputMain {
   private String longestProbes() {
     StringBuilder text = new StringBuilder();
     new TreeMap<>(longestProbes)
-        .forEach(
-            (victim, seconds) ->
-                text.append("%s%s %.2f".formatted(text.isEmpty() ? "" : ", ", victim, seconds)));
+        .forEach((victim, seconds) ->
+            text.append("%s%s %.2f".formatted(text.isEmpty() ? "" : ", ", victim, seconds)));
     return text.toString();
   }
 

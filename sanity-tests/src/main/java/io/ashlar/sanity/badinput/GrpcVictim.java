@@ -136,17 +136,16 @@ final class GrpcVictim implements Victim {
   private void randomFrames(SplittableRandom random) throws IOException {
     for (int i = 0; i < 30; i++) {
       var _ =
-          sentAway(
-              () -> {
-                try (Connection connection = greeted()) {
-                  for (int j = 0; j < 20; j++) {
-                    byte[] data = AnyProtocol.bytes(random, random.nextInt(300));
-                    connection.write(
-                        frame(random.nextInt(12), random.nextInt(256), random.nextInt(10), data));
-                  }
-                  connection.isClosedWithin(0);
-                }
-              });
+          sentAway(() -> {
+            try (Connection connection = greeted()) {
+              for (int j = 0; j < 20; j++) {
+                byte[] data = AnyProtocol.bytes(random, random.nextInt(300));
+                connection.write(
+                    frame(random.nextInt(12), random.nextInt(256), random.nextInt(10), data));
+              }
+              connection.isClosedWithin(0);
+            }
+          });
     }
   }
 

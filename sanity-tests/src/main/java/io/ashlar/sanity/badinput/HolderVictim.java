@@ -41,12 +41,11 @@ final class HolderVictim implements Victim {
   private void noise(SplittableRandom random) {
     for (int i = 0; i < 200; i++) {
       var _ =
-          sentAway(
-              () -> {
-                try (FdSocket connection = FdSocket.connect(socket)) {
-                  connection.send(AnyProtocol.bytes(random, 1 + random.nextInt(60_000)), List.of());
-                }
-              });
+          sentAway(() -> {
+            try (FdSocket connection = FdSocket.connect(socket)) {
+              connection.send(AnyProtocol.bytes(random, 1 + random.nextInt(60_000)), List.of());
+            }
+          });
     }
   }
 

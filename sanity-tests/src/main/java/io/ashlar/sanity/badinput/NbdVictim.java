@@ -134,16 +134,15 @@ final class NbdVictim implements Victim {
   private void randomOptions(SplittableRandom random) throws IOException {
     for (int i = 0; i < 50; i++) {
       var _ =
-          sentAway(
-              () -> {
-                try (Connection connection = greeted()) {
-                  for (int j = 0; j < 10; j++) {
-                    byte[] data = AnyProtocol.bytes(random, random.nextInt(200));
-                    connection.write(option(2 + random.nextInt(12), data.length, data));
-                  }
-                  connection.isClosedWithin(0);
-                }
-              });
+          sentAway(() -> {
+            try (Connection connection = greeted()) {
+              for (int j = 0; j < 10; j++) {
+                byte[] data = AnyProtocol.bytes(random, random.nextInt(200));
+                connection.write(option(2 + random.nextInt(12), data.length, data));
+              }
+              connection.isClosedWithin(0);
+            }
+          });
     }
   }
 

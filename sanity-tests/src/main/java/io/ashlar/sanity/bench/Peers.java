@@ -38,22 +38,21 @@ final class Peers implements AutoCloseable {
    */
   Target quorumAcross(DevCluster cluster, String here, List<String> others)
       throws IOException, InterruptedException {
-    return withBestEngine(
-        engine -> {
-          List<String> children = new ArrayList<>(List.of(child("across", engine)));
-          List<Long> servers = new ArrayList<>();
-          for (String node : others) {
-            Path ready = folder.resolve(node + "-" + engine + ".pid");
-            List<String> command =
-                qemuNbd(engine, "across-" + node, "--port=" + PORT, "--pid-file=" + ready);
-            servers.addAll(pids(start(cluster.execCommand(node, command), ready)));
-            children.add(
-                "driver=nbd,server.type=inet,server.host=%s,server.port=%s"
-                    .formatted(DevCluster.address(node), PORT));
-          }
-          List<String> prefix = cluster.execCommand(here, List.of());
-          return quorum("qemu quorum across nodes", engine, prefix, children).with(servers);
-        });
+    return withBestEngine(engine -> {
+      List<String> children = new ArrayList<>(List.of(child("across", engine)));
+      List<Long> servers = new ArrayList<>();
+      for (String node : others) {
+        Path ready = folder.resolve(node + "-" + engine + ".pid");
+        List<String> command =
+            qemuNbd(engine, "across-" + node, "--port=" + PORT, "--pid-file=" + ready);
+        servers.addAll(pids(start(cluster.execCommand(node, command), ready)));
+        children.add(
+            "driver=nbd,server.type=inet,server.host=%s,server.port=%s"
+                .formatted(DevCluster.address(node), PORT));
+      }
+      List<String> prefix = cluster.execCommand(here, List.of());
+      return quorum("qemu quorum across nodes", engine, prefix, children).with(servers);
+    });
   }
 
   private String child(String file, String engine) {

@@ -33,15 +33,14 @@ final class SpeedTables {
 
   private static List<Column> fractions(Results results) {
     return results.subjects().stream()
-        .map(
-            subject ->
-                new Column(
-                    subject.title(),
-                    cell ->
-                        cell.baseline()
-                            .filter(results.cells()::contains)
-                            .map(it -> results.speed(cell, subject) / results.speed(it, subject))
-                            .orElse(Double.NaN)))
+        .map(subject ->
+            new Column(
+                subject.title(),
+                cell ->
+                    cell.baseline()
+                        .filter(results.cells()::contains)
+                        .map(it -> results.speed(cell, subject) / results.speed(it, subject))
+                        .orElse(Double.NaN)))
         .toList();
   }
 
@@ -67,13 +66,12 @@ final class SpeedTables {
     int roundTripMillis = 2 * (byDelayMillis.lastKey() - byDelayMillis.firstKey());
     List<Column> columns =
         far.subjects().stream()
-            .map(
-                subject ->
-                    new Column(
-                        subject.title(),
-                        cell ->
-                            (1000 / far.speed(cell, subject) - 1000 / near.speed(cell, subject))
-                                / roundTripMillis))
+            .map(subject ->
+                new Column(
+                    subject.title(),
+                    cell ->
+                        (1000 / far.speed(cell, subject) - 1000 / near.speed(cell, subject))
+                            / roundTripMillis))
             .toList();
     return table("Network round trips", "%.2f", far, columns);
   }

@@ -15,11 +15,10 @@ public final class Beside {
   /** Begins it on a thread of its own; {@link FutureTask#get} waits for it and has its error. */
   public static FutureTask<Void> begin(Work work) {
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              work.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          work.run();
+          return null;
+        });
     Thread.ofPlatform().daemon().name("beside").start(task);
     return task;
   }

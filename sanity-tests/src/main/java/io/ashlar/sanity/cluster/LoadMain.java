@@ -45,17 +45,16 @@ public final class LoadMain {
   private static void endWithInput() {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                while (System.in.read() >= 0) {
-                  // whatever comes is no reason to end
-                }
-              } catch (IOException e) {
-                // the other side is gone: the same as its end
-              }
-              Runtime.getRuntime().halt(0);
-            });
+        .start(() -> {
+          try {
+            while (System.in.read() >= 0) {
+              // whatever comes is no reason to end
+            }
+          } catch (IOException e) {
+            // the other side is gone: the same as its end
+          }
+          Runtime.getRuntime().halt(0);
+        });
   }
 
   private void write(long first) throws InterruptedException {

@@ -86,12 +86,11 @@ public final class SecretScan {
           chunk.length > 0;
           chunk = in.readNBytes(CHUNK_BYTES)) {
         String text = before + text(chunk);
-        secrets.forEach(
-            (name, secret) -> {
-              if (!found.contains(name) && text.contains(secret)) {
-                found.add(name);
-              }
-            });
+        secrets.forEach((name, secret) -> {
+          if (!found.contains(name) && text.contains(secret)) {
+            found.add(name);
+          }
+        });
         before = text.substring(Math.max(0, text.length() - longest));
       }
     }

@@ -133,7 +133,7 @@ final class FaultRounds {
       Machine machine = calm.remove(random.nextInt(calm.size()));
       strikes.add(strike(machine, drawFault(machine)));
     }
-    return strikes;
+    return List.copyOf(strikes);
   }
 
   /** Most are short, as on real machines; some last a minute. */

@@ -81,17 +81,16 @@ public final class RebootMain {
     }
     List<SplittableRandom> randoms =
         IntStream.range(0, count).mapToObj(i -> random.split()).toList();
-    each(
-        i -> {
-          UsedVolume volume =
-              new UsedVolume(cluster, randoms.get(i), "v" + i, MEBIBYTES, 2, Map.of()).lightly();
-          volumes.set(i, volume);
-          volume.use(NODES.get(i % NODES.size()));
-          if (staysUnused(i)) {
-            volume.recover(false, volume.consumer());
-            volume.putAway();
-          }
-        });
+    each(i -> {
+      UsedVolume volume =
+          new UsedVolume(cluster, randoms.get(i), "v" + i, MEBIBYTES, 2, Map.of()).lightly();
+      volumes.set(i, volume);
+      volume.use(NODES.get(i % NODES.size()));
+      if (staysUnused(i)) {
+        volume.recover(false, volume.consumer());
+        volume.putAway();
+      }
+    });
     var _ = awaitWhole();
     say(line("%d volumes with all copies after %.0f s", count, secondsSince(started)));
     for (String node : NODES) {
@@ -105,11 +104,10 @@ public final class RebootMain {
     for (int i = 0; i < volumes.size(); i++) {
       int volume = i;
       calls.add(
-          callers.submit(
-              () -> {
-                task.of(volume);
-                return null;
-              }));
+          callers.submit(() -> {
+            task.of(volume);
+            return null;
+          }));
     }
     for (Future<?> call : calls) {
       call.get();
@@ -119,14 +117,13 @@ public final class RebootMain {
   private void reboot(String node) throws Exception {
     long started = System.nanoTime();
     List<String> others = NODES.stream().filter(other -> !other.equals(node)).toList();
-    each(
-        i -> {
-          UsedVolume volume = volumes.get(i);
-          if (!staysUnused(i) && volume.consumer().equals(node)) {
-            volume.putAway();
-            volume.use(others.get(i / NODES.size() % others.size()));
-          }
-        });
+    each(i -> {
+      UsedVolume volume = volumes.get(i);
+      if (!staysUnused(i) && volume.consumer().equals(node)) {
+        volume.putAway();
+        volume.use(others.get(i / NODES.size() % others.size()));
+      }
+    });
     final double moved = secondsSince(started);
     cluster.act("poweroff", node);
     Thread.sleep(OFF_MILLIS);
@@ -168,14 +165,13 @@ public final class RebootMain {
   }
 
   private void check() throws Exception {
-    each(
-        i -> {
-          UsedVolume volume = volumes.get(i);
-          if (staysUnused(i)) {
-            volume.use(NODES.get(i % NODES.size()));
-          }
-          volume.recover(false, volume.consumer());
-        });
+    each(i -> {
+      UsedVolume volume = volumes.get(i);
+      if (staysUnused(i)) {
+        volume.use(NODES.get(i % NODES.size()));
+      }
+      volume.recover(false, volume.consumer());
+    });
     for (UsedVolume volume : volumes.subList(0, Math.min(COMPARED, volumes.size()))) {
       volume.compare(NODES);
     }

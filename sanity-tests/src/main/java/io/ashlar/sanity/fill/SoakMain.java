@@ -90,21 +90,20 @@ public final class SoakMain {
     Thread beside =
         Thread.ofPlatform()
             .name("trims")
-            .start(
-                () -> {
-                  try {
-                    var _ =
-                        node.fioOverNbd(
-                            trimmed,
-                            PASS_SECONDS,
-                            "--rw=randtrimwrite",
-                            "--bs=64k",
-                            "--iodepth=4",
-                            "--rate_iops=200");
-                  } catch (IOException | InterruptedException failed) {
-                    failures.add(failed);
-                  }
-                });
+            .start(() -> {
+              try {
+                var _ =
+                    node.fioOverNbd(
+                        trimmed,
+                        PASS_SECONDS,
+                        "--rw=randtrimwrite",
+                        "--bs=64k",
+                        "--iodepth=4",
+                        "--rate_iops=200");
+              } catch (IOException | InterruptedException failed) {
+                failures.add(failed);
+              }
+            });
     var _ =
         node.fioOverNbd(
             full,

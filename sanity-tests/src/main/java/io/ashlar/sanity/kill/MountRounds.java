@@ -77,14 +77,13 @@ final class MountRounds {
     long after = random.nextInt(MOMENTS_MILLIS);
     return Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                Thread.sleep(after);
-                cluster.act("kill", node);
-              } catch (IOException | InterruptedException e) {
-                // it is between two lives: killed enough
-              }
-            });
+        .start(() -> {
+          try {
+            Thread.sleep(after);
+            cluster.act("kill", node);
+          } catch (IOException | InterruptedException e) {
+            // it is between two lives: killed enough
+          }
+        });
   }
 }

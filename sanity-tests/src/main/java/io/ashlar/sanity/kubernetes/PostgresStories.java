@@ -98,25 +98,24 @@ final class PostgresStories {
   }
 
   private CompletableFuture<String> load() {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return exec(
-                "pgbench",
-                "-n", // else it empties the history first, and the sums say nothing
-                "-h",
-                "/tmp",
-                "-U",
-                "postgres",
-                "-c",
-                "4",
-                "-T",
-                Integer.toString(LOAD_SECONDS),
-                "postgres");
-          } catch (IOException | InterruptedException failed) {
-            throw new IllegalStateException(failed);
-          }
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return exec(
+            "pgbench",
+            "-n", // else it empties the history first, and the sums say nothing
+            "-h",
+            "/tmp",
+            "-U",
+            "postgres",
+            "-c",
+            "4",
+            "-T",
+            Integer.toString(LOAD_SECONDS),
+            "postgres");
+      } catch (IOException | InterruptedException failed) {
+        throw new IllegalStateException(failed);
+      }
+    });
   }
 
   private void nodePod() throws IOException, InterruptedException {

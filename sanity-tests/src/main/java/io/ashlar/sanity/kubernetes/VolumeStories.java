@@ -177,20 +177,19 @@ final class VolumeStories {
     kube.makeClass("test-many", "ext4");
     StringBuilder claims = new StringBuilder();
     IntStream.range(0, MANY)
-        .forEach(
-            i ->
-                claims.append(
-                    """
-                    ---
-                    apiVersion: v1
-                    kind: PersistentVolumeClaim
-                    metadata: {name: many-%d, labels: {test: many}}
-                    spec:
-                      storageClassName: test-many
-                      accessModes: [ReadWriteOnce]
-                      resources: {requests: {storage: 64Mi}}
-                    """
-                        .formatted(i)));
+        .forEach(i ->
+            claims.append(
+                """
+                ---
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: many-%d, labels: {test: many}}
+                spec:
+                  storageClassName: test-many
+                  accessModes: [ReadWriteOnce]
+                  resources: {requests: {storage: 64Mi}}
+                """
+                    .formatted(i)));
     long start = System.nanoTime();
     kube.apply(claims.toString());
     kube.await("all are bound", 240, () -> bound() == MANY);

@@ -25,19 +25,18 @@ final class FaultyProxy implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
 
   FaultyProxy(String host, int port) throws IOException {
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            while (true) {
-              Socket client = listener.accept();
-              Socket server = new Socket(host, port);
-              Thread.startVirtualThread(() -> relay(client, server, true));
-              Thread.startVirtualThread(() -> relay(server, client, false));
-            }
-          } catch (IOException closed) {
-            // The test has ended.
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        while (true) {
+          Socket client = listener.accept();
+          Socket server = new Socket(host, port);
+          Thread.startVirtualThread(() -> relay(client, server, true));
+          Thread.startVirtualThread(() -> relay(server, client, false));
+        }
+      } catch (IOException closed) {
+        // The test has ended.
+      }
+    });
   }
 
   String endpoint() {

@@ -104,10 +104,9 @@ final class BackupProofTest extends BlockScenario {
             site.get("/events")
                     .path("items")
                     .valueStream()
-                    .filter(
-                        it ->
-                            it.path("reason").asText().equals("DrillFailed")
-                                && it.toString().contains(type + "-2"))
+                    .filter(it ->
+                        it.path("reason").asText().equals("DrillFailed")
+                            && it.toString().contains(type + "-2"))
                     .count()
                 >= 2);
     assertThat(site.field(proven, "state")).isEqualTo("ready");

@@ -91,19 +91,17 @@ final class ModelledVolume {
             .setVolumeId(csi.id())
             .setVolumePath(csi.target(node).toString())
             .build();
-    use(
-        () -> {
-          try {
-            var _ =
-                new CsiClient(site.socket(node))
-                    .call(NodeGrpc.getNodeExpandVolumeMethod(), request);
-          } catch (StatusRuntimeException refused) {
-            if (!refused.getMessage().contains("it grows when the volume is staged again")) {
-              throw refused;
-            }
-            move(node);
-          }
-        });
+    use(() -> {
+      try {
+        var _ =
+            new CsiClient(site.socket(node)).call(NodeGrpc.getNodeExpandVolumeMethod(), request);
+      } catch (StatusRuntimeException refused) {
+        if (!refused.getMessage().contains("it grows when the volume is staged again")) {
+          throw refused;
+        }
+        move(node);
+      }
+    });
   }
 
   /** Without the kubelet, a raw device grows shortly after the controller's response. */
@@ -124,13 +122,12 @@ final class ModelledVolume {
   }
 
   void write(int firstBlock, byte[] bytes) throws Exception {
-    use(
-        () -> {
-          Files.write(scratch, bytes);
-          run(
-              "dd if=%s of=%s bs=1M seek=%d oflag=%sseek_bytes conv=fsync,notrunc status=none",
-              scratch, data(), firstBlock * BLOCK, raw ? "direct," : "");
-        });
+    use(() -> {
+      Files.write(scratch, bytes);
+      run(
+          "dd if=%s of=%s bs=1M seek=%d oflag=%sseek_bytes conv=fsync,notrunc status=none",
+          scratch, data(), firstBlock * BLOCK, raw ? "direct," : "");
+    });
     System.arraycopy(bytes, 0, content, firstBlock * BLOCK, bytes.length);
   }
 
@@ -138,9 +135,8 @@ final class ModelledVolume {
     String discard = raw ? "blkdiscard -f" : "fallocate --punch-hole";
     // An unflushed trim survives a failover, but not a power loss of all replicas.
     String flush = faults.isEnabled() ? "; sync " + data() : "";
-    use(
-        () ->
-            run("%s -o %d -l %d %s%s", discard, firstBlock * BLOCK, count * BLOCK, data(), flush));
+    use(() ->
+        run("%s -o %d -l %d %s%s", discard, firstBlock * BLOCK, count * BLOCK, data(), flush));
     Arrays.fill(content, firstBlock * BLOCK, (firstBlock + count) * BLOCK, (byte) 0);
   }
 

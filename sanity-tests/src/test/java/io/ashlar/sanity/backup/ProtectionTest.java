@@ -338,11 +338,10 @@ final class ProtectionTest {
     write(west, old, mebibytes);
     Future<String> writer =
         ForkJoinPool.commonPool()
-            .submit(
-                () ->
-                    west.onNode(
-                        "dd if=/dev/urandom of=%s bs=1M count=%d iflag=fullblock oflag=direct",
-                        waiting.target(NODE), mebibytes));
+            .submit(() ->
+                west.onNode(
+                    "dd if=/dev/urandom of=%s bs=1M count=%d iflag=fullblock oflag=direct",
+                    waiting.target(NODE), mebibytes));
     west.awaitFindings("OutOfSpace");
     awaitNoGrowth(west);
 

@@ -208,9 +208,8 @@ final class SnapshotScaleBenchmark {
           .readTree(work.resolve(node + ".json").toFile())
           .at("/jobs/0/write/clat_ns/bins")
           .properties()
-          .forEach(
-              bin ->
-                  histogram.merge(Long.valueOf(bin.getKey()), bin.getValue().asLong(), Long::sum));
+          .forEach(bin ->
+              histogram.merge(Long.valueOf(bin.getKey()), bin.getValue().asLong(), Long::sum));
     }
     long writes = histogram.values().stream().mapToLong(Long::longValue).sum();
     List<Double> heaps = new ArrayList<>();
@@ -283,12 +282,11 @@ final class SnapshotScaleBenchmark {
     try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
       List<Callable<Void>> calls =
           IntStream.range(0, count)
-              .<Callable<Void>>mapToObj(
-                  index ->
-                      () -> {
-                        task.run(index);
-                        return null;
-                      })
+              .<Callable<Void>>mapToObj(index ->
+                  () -> {
+                    task.run(index);
+                    return null;
+                  })
               .toList();
       for (Future<Void> result : pool.invokeAll(calls)) {
         result.get();

@@ -177,10 +177,9 @@ final class SwitchoverTest {
     assertThat(downloads).isNotEmpty().allMatch(it -> it < (long) BALLAST_MIB * Site.MIB / 2);
     assertThat(
             backups(east)
-                .filter(
-                    it ->
-                        it.path("volumeId").asText().equals(volume)
-                            && it.path("name").asText().startsWith("promoted-")))
+                .filter(it ->
+                    it.path("volumeId").asText().equals(volume)
+                        && it.path("name").asText().startsWith("promoted-")))
         .singleElement()
         .matches(it -> it.path("incremental").asBoolean());
   }

@@ -122,11 +122,10 @@ final class VaultAndObjectLockTest {
     assertThatThrownBy(() -> setTarget("wrong", "")).hasMessageContaining("wrong key");
     assertThat(site.get("/backups").toString()).contains("plain-2").doesNotContain("damaged");
     String released = shell("%s/deploy/dev/lib/release 94c827a4", TOP).lines().toList().getLast();
-    assertThatThrownBy(
-            () ->
-                site.onNode(
-                    "%s/deploy/launch backup export %s --secret %s/credentials",
-                    released, BUCKET, work))
+    assertThatThrownBy(() ->
+            site.onNode(
+                "%s/deploy/launch backup export %s --secret %s/credentials",
+                released, BUCKET, work))
         .hasMessageContaining("has format 2");
     assertThat(minio.run("mc ls -r --versions minio/backups")).isEqualTo(versions);
   }

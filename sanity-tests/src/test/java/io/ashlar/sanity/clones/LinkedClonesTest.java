@@ -64,10 +64,9 @@ final class LinkedClonesTest {
   private String change(String export, int pattern) throws Exception {
     String commands =
         LongStream.range(0, SIZE / CHANGE_BYTES / 100)
-            .mapToObj(
-                i ->
-                    "-c 'write -q -P %d %d %d'"
-                        .formatted(pattern, 100 * i * CHANGE_BYTES, CHANGE_BYTES))
+            .mapToObj(i ->
+                "-c 'write -q -P %d %d %d'"
+                    .formatted(pattern, 100 * i * CHANGE_BYTES, CHANGE_BYTES))
             .collect(Collectors.joining(" ", "", " -c 'write -q -z -u 1M 1M' -c flush"));
     shell(
         "qemu-io -f raw -t writeback -d unmap %s '%s'; qemu-io -f raw -t unsafe %1$s %3$s",
@@ -149,10 +148,9 @@ final class LinkedClonesTest {
                 .path("items")
                 .valueStream()
                 .filter(it -> it.path("name").asText().startsWith("vm"))
-                .allMatch(
-                    it ->
-                        it.path("state").asText().equals("Healthy")
-                            && it.path("copies").findValuesAsText("node").contains(node)));
+                .allMatch(it ->
+                    it.path("state").asText().equals("Healthy")
+                        && it.path("copies").findValuesAsText("node").contains(node)));
     // A coordinator that has just repaired a volume still reserves space for writes.
     await("at most 1.7 times the source " + when, TIMEOUT, () -> usedBytes(node) <= 1.7 * SIZE);
     System.out.printf(

@@ -52,9 +52,8 @@ final class CommandFacts {
       }
     }
     spec.positionalParameters()
-        .forEach(
-            argument ->
-                addArgument(facts, command, "argument " + argument.index().min(), argument));
+        .forEach(argument ->
+            addArgument(facts, command, "argument " + argument.index().min(), argument));
     spec.subcommands()
         .forEach((name, child) -> facts.addAll(describe(command + " " + name, child)));
     return facts;

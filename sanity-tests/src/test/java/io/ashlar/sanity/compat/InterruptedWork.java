@@ -138,11 +138,10 @@ record InterruptedWork(FixtureCluster cluster) {
 
   private void awaitCopying(String name) throws Exception {
     String id = cluster.volume(name).id();
-    Waits.await(
-        () -> {
-          double left = cluster.metric(NODE, "ashlar_volume_resync_left_bytes", id).orElse(0);
-          return left > 0 && left < SIZE;
-        });
+    Waits.await(() -> {
+      double left = cluster.metric(NODE, "ashlar_volume_resync_left_bytes", id).orElse(0);
+      return left > 0 && left < SIZE;
+    });
   }
 
   private void cutPower(Release release) throws Exception {

@@ -110,11 +110,10 @@ record Level3Workload(FixtureCluster cluster, FixtureWorkload workload) {
     schedule.putAll(
         Map.of("keep", 5, "keepHourly", 4, "keepDaily", 3, "keepWeekly", 2, "keepMonthly", 1));
     cluster.call("PUT", "/schedules/drilled", schedule);
-    Waits.await(
-        () -> {
-          Thread.sleep(500); // each request starts a process
-          return cluster.fetch("/drills").findValuesAsText("state").contains("passed");
-        });
+    Waits.await(() -> {
+      Thread.sleep(500); // each request starts a process
+      return cluster.fetch("/drills").findValuesAsText("state").contains("passed");
+    });
     schedule.put("suspend", true);
     cluster.call("PUT", "/schedules/drilled", schedule);
   }

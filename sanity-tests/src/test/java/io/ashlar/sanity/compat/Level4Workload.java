@@ -74,8 +74,7 @@ record Level4Workload(FixtureCluster cluster, FixtureWorkload workload) {
     cluster.release(cluster.volume(DEFERRED));
     cluster.call("PATCH", "/volumes/" + DEFERRED, Map.of("rollbackTo", DEFERRED + "-1"));
     workload.copyImage(DEFERRED + "-1", DEFERRED);
-    Waits.await(
-        () ->
-            cluster.fetch("/volumes/" + DEFERRED).path("rollbackState").asText().equals("pending"));
+    Waits.await(() ->
+        cluster.fetch("/volumes/" + DEFERRED).path("rollbackState").asText().equals("pending"));
   }
 }

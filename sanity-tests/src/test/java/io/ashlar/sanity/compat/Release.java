@@ -82,11 +82,9 @@ public enum Release {
     return Stream.of(values())
         .filter(release -> release.commit.equals(commit))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' is not a release: expected one of %s"
-                        .formatted(commit, List.of(values()))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'%s' is not a release: expected one of %s".formatted(commit, List.of(values()))));
   }
 
   /** The highest feature level that the release supports. */

@@ -107,10 +107,9 @@ final class ReleasedClusterTest {
             Release.checkout(),
             work.resolve(release.toString()));
     backups = new FixtureBackups(cluster);
-    Waits.await(
-        () ->
-            cluster.fetch("/nodes/" + NODE).path("reachable").asBoolean()
-                && !cluster.fetch("/nodes/node2").path("reachable").asBoolean());
+    Waits.await(() ->
+        cluster.fetch("/nodes/" + NODE).path("reachable").asBoolean()
+            && !cluster.fetch("/nodes/node2").path("reachable").asBoolean());
   }
 
   @AfterParameterizedClassInvocation
@@ -125,15 +124,14 @@ final class ReleasedClusterTest {
   @Test
   void cliListsWhatTheReleaseListed() throws Exception {
     if (release.hasLevel3()) { // the node measures its snapshots in the background
-      Waits.await(
-          () -> {
-            Thread.sleep(500);
-            return cluster
-                .fetch("/snapshots")
-                .path("items")
-                .valueStream()
-                .allMatch(it -> it.has("reclaimableBytes"));
-          });
+      Waits.await(() -> {
+        Thread.sleep(500);
+        return cluster
+            .fetch("/snapshots")
+            .path("items")
+            .valueStream()
+            .allMatch(it -> it.has("reclaimableBytes"));
+      });
     }
     for (String kind : FixtureCluster.listedKinds(release)) {
       JsonNode released = cluster.released(kind);

@@ -86,19 +86,18 @@ final class ReleasedRecoveryTest {
     run("tar", "-xf", release.fixture(FixtureCluster.ARCHIVE), "-C", work, "controller");
     Path state = work.resolve("controller/state");
     List<String> before = records(state);
-    assertThatThrownBy(
-            () ->
-                run(
-                    Release.checkout().resolve("deploy/launch"),
-                    "controller",
-                    "--state-dir",
-                    state,
-                    "--csi-endpoint",
-                    "unix://" + work.resolve("csi.sock"),
-                    "--control-listen",
-                    "127.0.0.1:0",
-                    "--http-listen",
-                    "127.0.0.1:0"))
+    assertThatThrownBy(() ->
+            run(
+                Release.checkout().resolve("deploy/launch"),
+                "controller",
+                "--state-dir",
+                state,
+                "--csi-endpoint",
+                "unix://" + work.resolve("csi.sock"),
+                "--control-listen",
+                "127.0.0.1:0",
+                "--http-listen",
+                "127.0.0.1:0"))
         .hasMessageContainingAll(
             "feature level " + release.featureLevel(), "0.8.0", release.upgradeFlags().getFirst());
     assertThat(records(state)).isNotEmpty().isEqualTo(before);

@@ -60,12 +60,11 @@ final class SchemaFacts {
     // All routes share the error response, so it is listed once.
     operation
         .path("responses")
-        .forEachEntry(
-            (status, response) ->
-                addBody(
-                    status.equals("default") ? "error" : route + " " + status,
-                    response,
-                    Role.RESPONSE));
+        .forEachEntry((status, response) ->
+            addBody(
+                status.equals("default") ? "error" : route + " " + status,
+                response,
+                Role.RESPONSE));
   }
 
   private void addBody(String name, JsonNode reference, Role role) {

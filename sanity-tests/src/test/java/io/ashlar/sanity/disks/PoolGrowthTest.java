@@ -64,11 +64,10 @@ final class PoolGrowthTest {
   @Test
   void aFullPoolAcceptsWritesOnceItsFileIsEnlarged() throws Exception {
     FutureTask<Void> write =
-        new FutureTask<>(
-            () -> {
-              io("write -P 2 100M 200M");
-              return null;
-            });
+        new FutureTask<>(() -> {
+          io("write -P 2 100M 200M");
+          return null;
+        });
     Thread.ofPlatform().daemon().start(write);
     cluster.awaitFindings("OutOfSpace");
     long daemon = cluster.daemon(NODE);

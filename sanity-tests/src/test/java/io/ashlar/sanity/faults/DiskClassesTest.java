@@ -77,9 +77,8 @@ final class DiskClassesTest {
 
   @AfterEach
   void noDaemonFoundABug() {
-    NODES.forEach(
-        node ->
-            assertThat(cluster.folder(node).resolve("log")).content().doesNotContain("event=bug"));
+    NODES.forEach(node ->
+        assertThat(cluster.folder(node).resolve("log")).content().doesNotContain("event=bug"));
   }
 
   @Order(1)
@@ -237,10 +236,9 @@ final class DiskClassesTest {
         () ->
             targets.addAll(
                 copies(volume)
-                    .filter(
-                        it ->
-                            it.path("state").asText().equals("syncing")
-                                && it.at("/resync/doneBytes").asLong() > 0)
+                    .filter(it ->
+                        it.path("state").asText().equals("syncing")
+                            && it.at("/resync/doneBytes").asLong() > 0)
                     .map(it -> it.path("node").asText())
                     .toList()));
     return targets.getFirst();

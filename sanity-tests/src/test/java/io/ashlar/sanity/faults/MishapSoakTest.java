@@ -197,11 +197,10 @@ final class MishapSoakTest {
   /** Some pods keep running. */
   private void writeEverywhere() throws Exception {
     List<RestartingPod> ending = pods.stream().filter(_ -> random.nextBoolean()).toList();
-    require(
-        pod -> {
-          BooleanSupplier goesOn = beforeTimeout();
-          return pod.run(NODES, goesOn) && (!ending.contains(pod) || pod.stop(goesOn));
-        });
+    require(pod -> {
+      BooleanSupplier goesOn = beforeTimeout();
+      return pod.run(NODES, goesOn) && (!ending.contains(pod) || pod.stop(goesOn));
+    });
   }
 
   private void restartAs(Mishap mishap) throws Exception {
@@ -246,12 +245,11 @@ final class MishapSoakTest {
     List<String> reverted = mishap.machinesWith(Part.DISKS, Change.REVERTED);
     List<String> disturbed = new ArrayList<>(mishap.machines());
     strike.ifPresent(it -> disturbed.add(it.machine.name()));
-    holders.forEach(
-        (volume, nodes) -> {
-          if (!Collections.disjoint(nodes, reverted) && disturbed.containsAll(nodes)) {
-            declareLoss(volume);
-          }
-        });
+    holders.forEach((volume, nodes) -> {
+      if (!Collections.disjoint(nodes, reverted) && disturbed.containsAll(nodes)) {
+        declareLoss(volume);
+      }
+    });
   }
 
   private void declareLoss(String volumeId) {
@@ -313,27 +311,25 @@ final class MishapSoakTest {
 
   private void require(PodWork work) throws Exception {
     await(
-        forEachPod(
-            pod -> {
-              if (!work.succeeds(pod)) {
-                throw new AssertionError("it keeps failing: " + pod.lastError());
-              }
-              return true;
-            }));
+        forEachPod(pod -> {
+          if (!work.succeeds(pod)) {
+            throw new AssertionError("it keeps failing: " + pod.lastError());
+          }
+          return true;
+        }));
   }
 
   private List<FutureTask<Void>> forEachPod(PodWork work) {
     List<FutureTask<Void>> tasks = new ArrayList<>();
     for (RestartingPod pod : pods) {
       tasks.add(
-          Beside.begin(
-              () -> {
-                try {
-                  work.succeeds(pod);
-                } catch (AssertionError wrong) {
-                  throw new AssertionError(pod.name + ": " + wrong.getMessage(), wrong);
-                }
-              }));
+          Beside.begin(() -> {
+            try {
+              work.succeeds(pod);
+            } catch (AssertionError wrong) {
+              throw new AssertionError(pod.name + ": " + wrong.getMessage(), wrong);
+            }
+          }));
     }
     return tasks;
   }

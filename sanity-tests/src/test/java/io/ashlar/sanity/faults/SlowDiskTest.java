@@ -190,16 +190,15 @@ final class SlowDiskTest {
       String image = folder.resolve(node + ".raw").toString();
       compare.add(image);
       copies.add(
-          Beside.begin(
-              () ->
-                  Commands.run(
-                      TIMEOUT.toSeconds(),
-                      List.of(
-                          "nbdcopy",
-                          "--request-size=1048576",
-                          "--requests=4",
-                          cluster.nbd(node, "replica/" + id),
-                          image))));
+          Beside.begin(() ->
+              Commands.run(
+                  TIMEOUT.toSeconds(),
+                  List.of(
+                      "nbdcopy",
+                      "--request-size=1048576",
+                      "--requests=4",
+                      cluster.nbd(node, "replica/" + id),
+                      image))));
     }
     for (FutureTask<Void> copy : copies) {
       copy.get();

@@ -173,9 +173,8 @@ final class SoakTest {
           page ->
               page.path("items")
                   .valueStream()
-                  .allMatch(
-                      it ->
-                          it.path("state").asText().matches("Healthy|Creating|Deleting|Deleted")));
+                  .allMatch(it ->
+                      it.path("state").asText().matches("Healthy|Creating|Deleting|Deleted")));
       faults.recovered(Instant.now());
       faults.note("RECOVERED");
     }

@@ -174,12 +174,11 @@ final class StorageNetworkTest {
 
     String peers = "--peers=10.78.0.1,10.78.0.2";
     assertThat(preflight(nodes, peers))
-        .allSatisfy(
-            it ->
-                assertThat(it)
-                    .containsPattern("network +ok")
-                    .containsPattern("mtu +ok +9000")
-                    .endsWith("exit 0"));
+        .allSatisfy(it ->
+            assertThat(it)
+                .containsPattern("network +ok")
+                .containsPattern("mtu +ok +9000")
+                .endsWith("exit 0"));
 
     // A switch without jumbo frames. Segmentation offload would carry packets past its limit.
     inSwitch("ip", "link", "set", "node2-s", "mtu", "1500");
@@ -187,20 +186,18 @@ final class StorageNetworkTest {
       cluster.exec(node, "ip", "link", "set", "eth1", "gso_max_segs", "1");
     }
     assertThat(preflight(nodes, peers))
-        .allSatisfy(
-            it ->
-                assertThat(it)
-                    .containsPattern("network +ok")
-                    .containsPattern("mtu +failed")
-                    .endsWith("exit 1"));
+        .allSatisfy(it ->
+            assertThat(it)
+                .containsPattern("network +ok")
+                .containsPattern("mtu +failed")
+                .endsWith("exit 1"));
 
     cluster.act("cut", "node2", "eth1");
     assertThat(preflight(nodes, peers, "--peer-wait=2s"))
-        .allSatisfy(
-            it ->
-                assertThat(it)
-                    .containsPattern("network +failed +cannot reach 10.78.0.")
-                    .endsWith("exit 1"));
+        .allSatisfy(it ->
+            assertThat(it)
+                .containsPattern("network +failed +cannot reach 10.78.0.")
+                .endsWith("exit 1"));
   }
 
   private UsedVolume used(String name, int replicas, String node) throws Exception {
@@ -237,29 +234,27 @@ final class StorageNetworkTest {
         "nft",
         "add table inet nfs; add chain inet nfs out { type filter hook output priority 0; }; add rule inet nfs out oifname %s tcp dport %d counter"
             .formatted(device, NFS));
-    await(
-        () -> { // the client may not have heard of a new address yet
-          client.writeEventually("file", blocks, 10);
-          return !cluster.exec("node2", "nft", "list table inet nfs").contains("packets 0 ");
-        });
+    await(() -> { // the client may not have heard of a new address yet
+      client.writeEventually("file", blocks, 10);
+      return !cluster.exec("node2", "nft", "list table inet nfs").contains("packets 0 ");
+    });
     cluster.exec("node2", "nft", "delete table inet nfs");
     client.verify("file", blocks + 10);
   }
 
   /** Until there are replication connections, and all of them go to addresses with the prefix. */
   private void awaitReplication(String prefix, List<String> nodes) throws Exception {
-    await(
-        () -> {
-          List<String> connections = new ArrayList<>();
-          for (String node : nodes) {
-            connections.addAll(
-                cluster
-                    .exec(node, "ss", "-Htn", "state", "established", "dport = :" + REPLICATION)
-                    .lines()
-                    .toList());
-          }
-          return !connections.isEmpty() && connections.stream().allMatch(it -> it.contains(prefix));
-        });
+    await(() -> {
+      List<String> connections = new ArrayList<>();
+      for (String node : nodes) {
+        connections.addAll(
+            cluster
+                .exec(node, "ss", "-Htn", "state", "established", "dport = :" + REPLICATION)
+                .lines()
+                .toList());
+      }
+      return !connections.isEmpty() && connections.stream().allMatch(it -> it.contains(prefix));
+    });
   }
 
   /** The output and exit code on each node, where it runs at the same time. */

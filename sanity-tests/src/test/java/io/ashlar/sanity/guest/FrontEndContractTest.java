@@ -151,11 +151,10 @@ final class FrontEndContractTest {
   private static double requests(GuestVolume volume, String kind) throws Exception {
     return node.metrics()
         .lines()
-        .filter(
-            it ->
-                it.startsWith("ashlar_volume_io_seconds_count{")
-                    && it.contains(volume.id())
-                    && it.contains('"' + kind + '"'))
+        .filter(it ->
+            it.startsWith("ashlar_volume_io_seconds_count{")
+                && it.contains(volume.id())
+                && it.contains('"' + kind + '"'))
         .mapToDouble(it -> Double.parseDouble(it.substring(it.lastIndexOf(' '))))
         .sum();
   }
@@ -603,11 +602,10 @@ final class FrontEndContractTest {
           node.daemonPid());
       volume.expandAtController(256 * MIB);
       FutureTask<Void> expansion =
-          new FutureTask<>(
-              () -> {
-                volume.expandAtNode();
-                return null;
-              });
+          new FutureTask<>(() -> {
+            volume.expandAtNode();
+            return null;
+          });
       Thread.ofPlatform().daemon().start(expansion);
       guest.await("[ -e /run/killed ]");
       try {

@@ -141,14 +141,13 @@ final class MigratingGuest implements AutoCloseable {
     Waits.within(TIMEOUT)
         .alias(what + " on " + node)
         .pollInterval(Duration.ofMillis(50))
-        .until(
-            () -> {
-              boolean held = holds(condition);
-              assertThat(held || process.isAlive())
-                  .as("%s on %s: %s", what, node, Files.readString(log))
-                  .isTrue();
-              return held;
-            });
+        .until(() -> {
+          boolean held = holds(condition);
+          assertThat(held || process.isAlive())
+              .as("%s on %s: %s", what, node, Files.readString(log))
+              .isTrue();
+          return held;
+        });
   }
 
   private static boolean holds(Callable<Boolean> condition) throws Exception {

@@ -43,16 +43,12 @@ final class SmartTest {
       node.guest().await("[ -b /dev/nvme0n1 -a -b /dev/nvme1n1 ]");
       node.start("--disk /dev/nvme0n1 --disk /dev/nvme1n1");
 
-      Waits.await(
-          () ->
-              cluster
-                  .cli(TOP, "status", "-o", "wide")
-                  .contains("may fail soon: its reliability is degraded. [DiskFailing]"));
-      Waits.await(
-          () ->
-              cluster
-                  .cli(TOP, "disk", "list", "--node", "node1")
-                  .contains("SMART: healthy, wear 0%"));
+      Waits.await(() ->
+          cluster
+              .cli(TOP, "status", "-o", "wide")
+              .contains("may fail soon: its reliability is degraded. [DiskFailing]"));
+      Waits.await(() ->
+          cluster.cli(TOP, "disk", "list", "--node", "node1").contains("SMART: healthy, wear 0%"));
       assertThat(node.metrics()).containsPattern("ashlar_disk_wear_ratio\\S+ 0.0");
       assertThat(cluster.exec("controller", "curl", "-s", "http://10.77.0.100:7432/metrics"))
           .containsOnlyOnce("code=\"DiskFailing\"");

@@ -205,11 +205,10 @@ final class DependencyFaultsTest {
     large.attach("node1");
     large.mount("node1");
     PoolFiller load = PoolFiller.start(cluster, large, "node1");
-    return Undo.of(
-        () -> {
-          load.close();
-          discard(large, "node1");
-        });
+    return Undo.of(() -> {
+      load.close();
+      discard(large, "node1");
+    });
   }
 
   private static void discard(CsiVolume volume, String node) throws Exception {
@@ -227,25 +226,23 @@ final class DependencyFaultsTest {
     String id = cluster.get("/disks?node=node2").at("/items/0/id").asText();
     cluster.act("break", "node2");
     cluster.write(exposed, "node2");
-    return Undo.of(
-        () -> {
-          Path node = cluster.folder("node2");
-          String socket = " --socket " + node.resolve("state/admin.sock");
-          cluster.ashlar("disk add --size 1G " + node.resolve("replacement") + socket);
-          cluster.ashlar("disk remove " + id + socket);
-          cluster.awaitField("/volumes/exposed", "state", "Healthy");
-          discard(exposed, "node2");
-        });
+    return Undo.of(() -> {
+      Path node = cluster.folder("node2");
+      String socket = " --socket " + node.resolve("state/admin.sock");
+      cluster.ashlar("disk add --size 1G " + node.resolve("replacement") + socket);
+      cluster.ashlar("disk remove " + id + socket);
+      cluster.awaitField("/volumes/exposed", "state", "Healthy");
+      discard(exposed, "node2");
+    });
   }
 
   private static Undo slowDisk() throws Exception {
     Path data = cluster.folder("node1").resolve("frail/data");
     long server =
         ProcessHandle.allProcesses()
-            .filter(
-                it ->
-                    it.info().command().orElse("").endsWith("/nbdkit")
-                        && it.info().commandLine().orElse("").contains(data + " "))
+            .filter(it ->
+                it.info().command().orElse("").endsWith("/nbdkit")
+                    && it.info().commandLine().orElse("").contains(data + " "))
             .findFirst()
             .orElseThrow()
             .pid();
@@ -311,13 +308,12 @@ final class DependencyFaultsTest {
     DelayedVault vault = DelayedVault.start(cluster, seconds);
     createEncrypted();
     createEncrypted();
-    return Undo.of(
-        () -> {
-          try (vault) {
-            vault.recover();
-            assertThat(createEncrypted()).doesNotContain("Vault");
-          }
-        });
+    return Undo.of(() -> {
+      try (vault) {
+        vault.recover();
+        assertThat(createEncrypted()).doesNotContain("Vault");
+      }
+    });
   }
 
   /** Creates and deletes a volume whose key Vault wraps. Returns the response to the creation. */

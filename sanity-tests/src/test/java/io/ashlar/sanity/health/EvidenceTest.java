@@ -164,10 +164,9 @@ final class EvidenceTest {
       cluster.awaitText("/status", "cannot create sockets (Too many open files)");
       Waits.within(Duration.ofMinutes(1))
           .during(Duration.ofSeconds(20))
-          .untilAsserted(
-              () ->
-                  assertThat(cluster.get("/status").toString())
-                      .doesNotContain("VolumeBlocked", "VolumeCutOff", "VolumeDegraded"));
+          .untilAsserted(() ->
+              assertThat(cluster.get("/status").toString())
+                  .doesNotContain("VolumeBlocked", "VolumeCutOff", "VolumeDegraded"));
     }
   }
 }

@@ -52,10 +52,9 @@ final class FaultyCluster extends TestCluster {
             it ->
                 it.path("findings")
                     .valueStream()
-                    .anyMatch(
-                        finding ->
-                            finding.path("code").asText().equals(code)
-                                && finding.path("message").asText().contains(words)));
+                    .anyMatch(finding ->
+                        finding.path("code").asText().equals(code)
+                            && finding.path("message").asText().contains(words)));
     System.out.printf(
         "%s (%s) after %d s%n",
         code, words, Duration.ofNanos(System.nanoTime() - start).toSeconds());
@@ -126,9 +125,8 @@ final class FaultyCluster extends TestCluster {
                 "trace=" + calls,
                 "-e",
                 "inject=" + calls + ":" + fault));
-    Waits.await(
-        () ->
-            !Files.readString(Path.of("/proc/" + process + "/status")).contains("TracerPid:\t0\n"));
+    Waits.await(() ->
+        !Files.readString(Path.of("/proc/" + process + "/status")).contains("TracerPid:\t0\n"));
     return undo;
   }
 

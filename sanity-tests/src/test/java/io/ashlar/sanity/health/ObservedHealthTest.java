@@ -137,9 +137,8 @@ final class ObservedHealthTest {
 
     CsiVolume fresh = written("fresh", 1, 2);
     assertThatThrownBy(() -> cluster.cli("cluster", "discard")).hasMessageContaining("--yes");
-    assertThatThrownBy(
-            () ->
-                cluster.cli("cluster", "discard", "--volume", fresh.id() + "," + old.id(), "--yes"))
+    assertThatThrownBy(() ->
+            cluster.cli("cluster", "discard", "--volume", fresh.id() + "," + old.id(), "--yes"))
         .hasMessageContaining("has a record");
     assertThat(cluster.cli("cluster", "discard", "--yes")).contains(old.id() + " is discarded");
     for (String node : NODES) {

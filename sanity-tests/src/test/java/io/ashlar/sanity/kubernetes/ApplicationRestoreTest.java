@@ -104,11 +104,10 @@ final class ApplicationRestoreTest extends DefaultsScenario {
         """;
     String apply = "echo '%s' | kubectl apply %s -f -";
     assertThat(
-            refusal(
-                () ->
-                    withPlugin(
-                        apply.formatted(
-                            manifest.formatted(Instant.now(), time, ", into: from-backup"), TEAM))))
+            refusal(() ->
+                withPlugin(
+                    apply.formatted(
+                        manifest.formatted(Instant.now(), time, ", into: from-backup"), TEAM))))
         .contains("in namespace from-backup");
     withPlugin(apply.formatted(manifest.formatted(Instant.now(), time, ""), TEAM));
     kubectlIn(

@@ -191,15 +191,14 @@ final class CloudDriver {
   }
 
   private static <Q, R> ServerCallHandler<Q, R> unary(Call<Q, R> call) {
-    return ServerCalls.asyncUnaryCall(
-        (request, observer) -> {
-          try {
-            observer.onNext(call.respond(request));
-            observer.onCompleted();
-          } catch (Exception failed) {
-            observer.onError(
-                Status.fromThrowable(failed).withDescription(failed.getMessage()).asException());
-          }
-        });
+    return ServerCalls.asyncUnaryCall((request, observer) -> {
+      try {
+        observer.onNext(call.respond(request));
+        observer.onCompleted();
+      } catch (Exception failed) {
+        observer.onError(
+            Status.fromThrowable(failed).withDescription(failed.getMessage()).asException());
+      }
+    });
   }
 }

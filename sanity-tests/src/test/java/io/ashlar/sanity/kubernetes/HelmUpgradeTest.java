@@ -83,12 +83,11 @@ final class HelmUpgradeTest extends KubernetesScenario {
     provideImage("worker1");
     provideImage("worker2");
     FutureTask<Void> upgrade =
-        new FutureTask<>(
-            () -> {
-              installation.beginUpgrade(
-                  NEXT_VALUES + ",controller.nodeSelector.pulled=yes", "--atomic", TIMEOUT);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          installation.beginUpgrade(
+              NEXT_VALUES + ",controller.nodeSelector.pulled=yes", "--atomic", TIMEOUT);
+          return null;
+        });
     Thread.startVirtualThread(upgrade);
     await(
         "the upgrade waits for worker3",

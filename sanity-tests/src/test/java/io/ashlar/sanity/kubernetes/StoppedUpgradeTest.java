@@ -39,13 +39,12 @@ final class StoppedUpgradeTest extends KubernetesScenario {
 
     Matcher remedy = REMEDY.matcher(refusal.getMessage());
     assertThat(remedy.find()).isTrue();
-    writer.whileStopped(
-        () -> {
-          kube.kubectl(remedy.group(1).split(" "));
-          installation.beginUpgrade(NO_WARM_UP + ",featureLevelSoak=0s," + remedy.group(2));
-          installation.awaitRollout();
-          return null;
-        });
+    writer.whileStopped(() -> {
+      kube.kubectl(remedy.group(1).split(" "));
+      installation.beginUpgrade(NO_WARM_UP + ",featureLevelSoak=0s," + remedy.group(2));
+      installation.awaitRollout();
+      return null;
+    });
     verify(writer);
     await(
         "the level has risen",

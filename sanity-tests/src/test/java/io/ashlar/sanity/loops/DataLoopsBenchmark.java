@@ -115,11 +115,10 @@ final class DataLoopsBenchmark {
       List<String> shares =
           used.entrySet().stream()
               .filter(it -> it.getValue() > total / 50)
-              .map(
-                  it ->
-                      line(
-                          "%s %.0f %%",
-                          it.getKey().replaceAll("-.*", ""), 100.0 * it.getValue() / total))
+              .map(it ->
+                  line(
+                      "%s %.0f %%",
+                      it.getKey().replaceAll("-.*", ""), 100.0 * it.getValue() / total))
               .toList();
       say(line("loops: %s, %s: %.1f s of CPU, %s", load, node, total / 1e9, shares));
     }

@@ -36,19 +36,17 @@ final class IdleBenchmark {
     Thread.sleep(PERIOD);
     Map<String, Long> used = new TreeMap<>();
     cpuNanos(daemon)
-        .forEach(
-            (thread, nanos) ->
-                used.merge(
-                    thread.replaceAll("-[0-9]+", ""),
-                    nanos - before.getOrDefault(thread, 0L),
-                    Long::sum));
-    used.forEach(
-        (threads, nanos) ->
-            System.out.printf(
-                Locale.ROOT,
-                "idle | %-20s | %5.2f%% of a core%n",
-                threads,
-                100.0 * nanos / PERIOD.toNanos()));
+        .forEach((thread, nanos) ->
+            used.merge(
+                thread.replaceAll("-[0-9]+", ""),
+                nanos - before.getOrDefault(thread, 0L),
+                Long::sum));
+    used.forEach((threads, nanos) ->
+        System.out.printf(
+            Locale.ROOT,
+            "idle | %-20s | %5.2f%% of a core%n",
+            threads,
+            100.0 * nanos / PERIOD.toNanos()));
     assertThat(cluster.daemon("node1")).isEqualTo(daemon);
   }
 

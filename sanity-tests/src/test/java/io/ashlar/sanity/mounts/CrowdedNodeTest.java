@@ -139,11 +139,10 @@ final class CrowdedNodeTest {
   private static void atOnce(List<PodVolume> volumes, Step step) throws Exception {
     List<Callable<Void>> calls = new ArrayList<>();
     for (PodVolume volume : volumes) {
-      calls.add(
-          () -> {
-            step.run(volume);
-            return null;
-          });
+      calls.add(() -> {
+        step.run(volume);
+        return null;
+      });
     }
     try (ExecutorService kubelet = Executors.newCachedThreadPool()) {
       for (Future<Void> call : kubelet.invokeAll(calls)) {

@@ -55,107 +55,98 @@ final class DeadMountsTest {
       volumes.add(new PodVolume(cluster, type, false));
       volumes.add(new PodVolume(cluster, type, true));
     }
-    each(
-        volume -> {
-          startPod(volume, NODE, "old");
-          volume.write(NODE, "old", "first");
-        });
+    each(volume -> {
+      startPod(volume, NODE, "old");
+      volume.write(NODE, "old", "first");
+    });
   }
 
   @AfterEach
   void removeEverything() throws Exception {
-    each(
-        volume -> {
-          leave(volume, NODE);
-          leave(volume, OTHER);
-          volume.delete();
-        });
+    each(volume -> {
+      leave(volume, NODE);
+      leave(volume, OTHER);
+      volume.delete();
+    });
     new Leftovers(cluster, List.of(NODE, OTHER)).requireNone();
   }
 
   @Test
   void daemonAndHolderAreKilledTogether() throws Exception {
     killDaemonAndHolder();
-    each(
-        volume -> {
-          awaitHealth(volume, "DeviceLost");
-          volume.publishWithSecrets(NODE, "new");
-          readThenWrite(volume, NODE, "new", "first", "second");
-        });
+    each(volume -> {
+      awaitHealth(volume, "DeviceLost");
+      volume.publishWithSecrets(NODE, "new");
+      readThenWrite(volume, NODE, "new", "first", "second");
+    });
 
     // The next daemon has to tell the live devices from the dead ones beside them.
     cluster.act("kill", NODE);
-    each(
-        volume -> {
-          awaitHealth(volume, "DeviceLost");
-          volume.publish(NODE, "new");
-          requireCutOff(volume);
-          volume.unpublish(NODE, "old");
-          assertThat(volume.health(NODE)).doesNotContain("DeviceLost");
-        });
+    each(volume -> {
+      awaitHealth(volume, "DeviceLost");
+      volume.publish(NODE, "new");
+      requireCutOff(volume);
+      volume.unpublish(NODE, "old");
+      assertThat(volume.health(NODE)).doesNotContain("DeviceLost");
+    });
     each(volume -> readThenWrite(volume, NODE, "new", "second", "third"));
   }
 
   @Test
   void lostKeyWithoutAPublishSecretNeedsAnUnstage() throws Exception {
     killDaemonAndHolder();
-    each(
-        volume -> {
-          awaitHealth(volume, "DeviceLost");
-          volume.unpublish(NODE, "old");
-          if (volume.isEncrypted()) {
-            assertThatThrownBy(() -> volume.publish(NODE, "new"))
-                .hasMessageContainingAll("FAILED_PRECONDITION", "node-publish-secret-name");
-            assertThat(Path.of(volume.path(NODE, "new"))).doesNotExist();
-            volume.unstage(NODE);
-            volume.stage(NODE);
-          }
-          volume.publish(NODE, "new");
-          readThenWrite(volume, NODE, "new", "first", "second");
-        });
+    each(volume -> {
+      awaitHealth(volume, "DeviceLost");
+      volume.unpublish(NODE, "old");
+      if (volume.isEncrypted()) {
+        assertThatThrownBy(() -> volume.publish(NODE, "new"))
+            .hasMessageContainingAll("FAILED_PRECONDITION", "node-publish-secret-name");
+        assertThat(Path.of(volume.path(NODE, "new"))).doesNotExist();
+        volume.unstage(NODE);
+        volume.stage(NODE);
+      }
+      volume.publish(NODE, "new");
+      readThenWrite(volume, NODE, "new", "first", "second");
+    });
   }
 
   @Test
   void fileSystemShutsDownAfterAHarmlessDaemonRestart() throws Exception {
     cluster.act("kill", NODE);
-    each(
-        volume -> {
-          assertThat(volume.health(NODE)).doesNotContain("DeviceLost");
-          readThenWrite(volume, NODE, "old", "first", "second");
-          if (!volume.isBlock()) {
-            cluster.exec(NODE, "xfs_io", "-x", "-c", "shutdown", volume.path(NODE, "old"));
-            awaitHealth(volume, "FileSystemShutDown");
-            volume.publish(NODE, "new");
-            requireCutOff(volume);
-            readThenWrite(volume, NODE, "new", "second", "third");
-          }
-        });
+    each(volume -> {
+      assertThat(volume.health(NODE)).doesNotContain("DeviceLost");
+      readThenWrite(volume, NODE, "old", "first", "second");
+      if (!volume.isBlock()) {
+        cluster.exec(NODE, "xfs_io", "-x", "-c", "shutdown", volume.path(NODE, "old"));
+        awaitHealth(volume, "FileSystemShutDown");
+        volume.publish(NODE, "new");
+        requireCutOff(volume);
+        readThenWrite(volume, NODE, "new", "second", "third");
+      }
+    });
   }
 
   @Test
   void fencedNodeReturns() throws Exception {
     cluster.act("cut", NODE);
     try {
-      each(
-          volume -> {
-            awaitHealth(volume, "IoStalled");
-            assertThat(volume.health(NODE)).doesNotContain("DeviceLost");
-            volume.detach(NODE);
-            startPod(volume, OTHER, "new");
-            readThenWrite(volume, OTHER, "new", "first", "second");
-          });
+      each(volume -> {
+        awaitHealth(volume, "IoStalled");
+        assertThat(volume.health(NODE)).doesNotContain("DeviceLost");
+        volume.detach(NODE);
+        startPod(volume, OTHER, "new");
+        readThenWrite(volume, OTHER, "new", "first", "second");
+      });
     } finally {
       cluster.act("heal", NODE);
     }
-    each(
-        volume -> {
-          awaitHealth(volume, "DeviceLost");
-          assertThatThrownBy(() -> volume.publish(NODE, "new"))
-              .hasMessageContaining("not attached");
-          leave(volume, OTHER);
-          volume.attach(NODE);
-          volume.publishWithSecrets(NODE, "new");
-        });
+    each(volume -> {
+      awaitHealth(volume, "DeviceLost");
+      assertThatThrownBy(() -> volume.publish(NODE, "new")).hasMessageContaining("not attached");
+      leave(volume, OTHER);
+      volume.attach(NODE);
+      volume.publishWithSecrets(NODE, "new");
+    });
     each(DeadMountsTest::requireCutOff);
     each(volume -> readThenWrite(volume, NODE, "new", "second", "third"));
   }
@@ -177,15 +168,14 @@ final class DeadMountsTest {
     Process leak = new ProcessBuilder(cluster.execCommand(NODE, command)).start();
     try {
       assertThat(leak.getInputStream().read()).isEqualTo('\n');
-      each(
-          volume -> {
-            leave(volume, NODE);
-            startPod(volume, OTHER, "new");
-            readThenWrite(volume, OTHER, "new", "unsynced", "second");
-            leave(volume, OTHER);
-            startPod(volume, NODE, "new");
-            readThenWrite(volume, NODE, "new", "second", "third");
-          });
+      each(volume -> {
+        leave(volume, NODE);
+        startPod(volume, OTHER, "new");
+        readThenWrite(volume, OTHER, "new", "unsynced", "second");
+        leave(volume, OTHER);
+        startPod(volume, NODE, "new");
+        readThenWrite(volume, NODE, "new", "second", "third");
+      });
       assertThat(leak.isAlive()).isTrue();
     } finally {
       leak.getOutputStream().close();
@@ -236,11 +226,10 @@ final class DeadMountsTest {
       for (PodVolume volume : volumes) {
         running.put(
             volume,
-            threads.submit(
-                () -> {
-                  step.run(volume);
-                  return null;
-                }));
+            threads.submit(() -> {
+              step.run(volume);
+              return null;
+            }));
       }
       for (var entry : running.entrySet()) {
         try {

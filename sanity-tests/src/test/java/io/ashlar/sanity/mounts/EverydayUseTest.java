@@ -94,11 +94,10 @@ final class EverydayUseTest extends VolumeScenario {
     String agent = sh(volume, "cd $pod; setsid sleep 600 </dev/null &>/dev/null & echo $!");
     try (ExecutorService kubelet = Executors.newSingleThreadExecutor()) {
       Future<?> retries =
-          kubelet.submit(
-              () -> {
-                volume.unpublish(NODE, POD);
-                return null;
-              });
+          kubelet.submit(() -> {
+            volume.unpublish(NODE, POD);
+            return null;
+          });
       try {
         cluster.awaitText("/status", "UnmountFailed", "fuser -vm " + volume.path(NODE, POD));
       } finally {

@@ -76,12 +76,11 @@ final class FileSystemRepairTest {
     String report;
     try (ExecutorService kubelet = Executors.newSingleThreadExecutor()) {
       var started =
-          kubelet.submit(
-              () ->
-                  Waits.within(Duration.ofMinutes(2))
-                      .pollInterval(Duration.ofSeconds(1))
-                      .ignoreExceptions()
-                      .untilAsserted(() -> start(volume)));
+          kubelet.submit(() ->
+              Waits.within(Duration.ofMinutes(2))
+                  .pollInterval(Duration.ofSeconds(1))
+                  .ignoreExceptions()
+                  .untilAsserted(() -> start(volume)));
       report = cluster.ashlar("%s", repair);
       var _ = started.get();
     }

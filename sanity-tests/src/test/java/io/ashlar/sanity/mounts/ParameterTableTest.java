@@ -147,14 +147,13 @@ final class ParameterTableTest extends VolumeScenario {
     Consumer<CreateVolumeRequest.Builder> fill = prepare(source, content);
     List<Executable> cells = new ArrayList<>();
     for (Map<String, String> storageClass : classesFor(content)) {
-      cells.add(
-          () -> {
-            CreateVolumeRequest.Builder claim = claimIn(storageClass, content);
-            fill.accept(claim);
-            Assertions.assertDoesNotThrow(
-                () -> use(createAsAdvised(claim), source, content, storageClass),
-                storageClass.toString());
-          });
+      cells.add(() -> {
+        CreateVolumeRequest.Builder claim = claimIn(storageClass, content);
+        fill.accept(claim);
+        Assertions.assertDoesNotThrow(
+            () -> use(createAsAdvised(claim), source, content, storageClass),
+            storageClass.toString());
+      });
     }
     Assertions.assertAll(cells);
   }

@@ -81,12 +81,11 @@ abstract class VolumeScenario {
 
   PodVolume create(CreateVolumeRequest.Builder claim) throws InterruptedException {
     PodVolume volume = new PodVolume(cluster, claim.build());
-    cleanups.push(
-        () -> {
-          stop(volume, NODE);
-          stop(volume, OTHER);
-          volume.delete();
-        });
+    cleanups.push(() -> {
+      stop(volume, NODE);
+      stop(volume, OTHER);
+      volume.delete();
+    });
     return volume;
   }
 

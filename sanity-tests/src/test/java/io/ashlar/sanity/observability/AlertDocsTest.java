@@ -25,21 +25,19 @@ final class AlertDocsTest {
 
     assertThat(rules.findParents("alert"))
         .isNotEmpty()
-        .allSatisfy(
-            rule -> {
-              String name = rule.path("alert").asText();
-              assertThat(rule.at("/annotations/runbook_url").asText()).isIn(sections);
-              assertThat(listing).contains("`" + name + "`");
-              assertThat(tests).contains('"' + name + '"');
-            });
+        .allSatisfy(rule -> {
+          String name = rule.path("alert").asText();
+          assertThat(rule.at("/annotations/runbook_url").asText()).isIn(sections);
+          assertThat(listing).contains("`" + name + "`");
+          assertThat(tests).contains('"' + name + '"');
+        });
   }
 
   private static List<String> sections(String guide) throws IOException {
     return Files.readAllLines(TOP.resolve(guide)).stream()
         .filter(text -> text.startsWith("## "))
-        .map(
-            heading ->
-                guide + "#" + heading.substring(3).toLowerCase(Locale.ROOT).replace(' ', '-'))
+        .map(heading ->
+            guide + "#" + heading.substring(3).toLowerCase(Locale.ROOT).replace(' ', '-'))
         .toList();
   }
 }

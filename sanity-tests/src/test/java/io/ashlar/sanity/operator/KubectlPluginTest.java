@@ -55,13 +55,10 @@ final class KubectlPluginTest {
             .start();
     Waits.within(Duration.ofMinutes(10))
         .alias("the API server and the controllers are ready")
-        .until(
-            () -> {
-              assertThat(namespaces.isAlive())
-                  .as(Files.readString(work.resolve("boot.log")))
-                  .isTrue();
-              return Files.exists(work.resolve("ready"));
-            });
+        .until(() -> {
+          assertThat(namespaces.isAlive()).as(Files.readString(work.resolve("boot.log"))).isTrue();
+          return Files.exists(work.resolve("ready"));
+        });
     List<String> enter =
         new ArrayList<>(
             List.of(
@@ -185,11 +182,10 @@ final class KubectlPluginTest {
         YAML
         until kubectl get ashlarvolumes | grep default/data; do sleep 1; done
         """);
-    await(
-        () ->
-            shell
-                .run("kubectl ashlar volume list -n default")
-                .matches("(?s).*default/data +64 MiB +0 B .* db-0"));
+    await(() ->
+        shell
+            .run("kubectl ashlar volume list -n default")
+            .matches("(?s).*default/data +64 MiB +0 B .* db-0"));
     assertThat(shell.run("kubectl ashlar volume get default/data")).contains("pvc-1");
     assertThat(shell.fails(1, "kubectl ashlar volume attach default/data node1"))
         .contains("Kubernetes manages");

@@ -41,13 +41,11 @@ final class PowerLossWaitTest {
     cluster.act("start", "node2");
 
     // Attached: the node resumes the volume, and the wait runs before any mount.
-    Waits.await(
-        () -> {
-          // Exit code 4: the controller is still starting.
-          String status = node1.run("ashlar status || [ $? = 4 ]");
-          return status.contains("1 volume waits for node3")
-              && status.contains("2 volumes will wait");
-        });
+    Waits.await(() -> {
+      // Exit code 4: the controller is still starting.
+      String status = node1.run("ashlar status || [ $? = 4 ]");
+      return status.contains("1 volume waits for node3") && status.contains("2 volumes will wait");
+    });
     assertThat(node1.fails(1, "ashlar status --check"))
         .containsPattern(END)
         .contains(RISK, "ashlar volume stop-waiting stays --yes")

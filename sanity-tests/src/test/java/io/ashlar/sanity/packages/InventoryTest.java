@@ -30,19 +30,15 @@ final class InventoryTest {
     List<JsonNode> libraries = components("sbom.cdx.json", "maven");
 
     assertThat(root.resolve("lib").toFile().list())
-        .filteredOn(
-            it ->
-                it.endsWith(".jar")
-                    && !it.matches(
-                        "(backup|cli|common|controller|csi-proto|engine|node|picocli|server)-[0-9.]+jar"))
+        .filteredOn(it ->
+            it.endsWith(".jar")
+                && !it.matches(
+                    "(backup|cli|common|controller|csi-proto|engine|node|picocli|server)-[0-9.]+jar"))
         .isNotEmpty()
-        .allMatch(
-            jar ->
-                libraries.stream()
-                    .anyMatch(
-                        it ->
-                            jar.startsWith(
-                                it.path("name").asText() + "-" + it.path("version").asText())));
+        .allMatch(jar ->
+            libraries.stream()
+                .anyMatch(it ->
+                    jar.startsWith(it.path("name").asText() + "-" + it.path("version").asText())));
     for (JsonNode library : libraries) {
       String name = library.path("purl").asText().replaceAll(".*/(.*)/(.*)@.*", "$1.$2");
       assertThat(root.resolve("licenses/" + name)).isNotEmptyDirectory();

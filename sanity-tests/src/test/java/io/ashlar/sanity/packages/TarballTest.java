@@ -144,18 +144,17 @@ final class TarballTest {
     String script =
         "volume=%s node=%s\n%s%s"
             .formatted(volume, node.name(), guide("Set up a CSI client"), guide(heading));
-    await(
-        () -> {
-          try {
-            where.run(script);
-            return true;
-          } catch (IOException failure) {
-            if (!failure.getMessage().matches("(?s).*Code: (Aborted|Unavailable).*")) {
-              throw failure;
-            }
-            return false;
-          }
-        });
+    await(() -> {
+      try {
+        where.run(script);
+        return true;
+      } catch (IOException failure) {
+        if (!failure.getMessage().matches("(?s).*Code: (Aborted|Unavailable).*")) {
+          throw failure;
+        }
+        return false;
+      }
+    });
   }
 
   /** The first shell block after a heading. */

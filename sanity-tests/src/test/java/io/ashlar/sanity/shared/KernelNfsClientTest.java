@@ -94,9 +94,8 @@ final class KernelNfsClientTest {
     readOnlyTargetsAndGroupsWork(cluster, volumes.getFirst(), "node3");
     aFencedClientGetsErrors(volumes.getFirst());
     onEveryMount(CsiVolume::unmount);
-    onEveryMount(
-        (volume, node) ->
-            assertThat(guest(node).run("cat /proc/mounts")).doesNotContain(volume.id()));
+    onEveryMount((volume, node) ->
+        assertThat(guest(node).run("cat /proc/mounts")).doesNotContain(volume.id()));
     aNodeMountsWhatItServes(cluster, "node3");
   }
 
@@ -120,16 +119,14 @@ final class KernelNfsClientTest {
     say(line("all writers had resumed %.0f s after the partition", Report.secondsSince(start)));
     cluster.act("heal", "node1");
     onEveryMount((volume, node) -> assertThat(tryPeersLock(volume, node)).isEqualTo("75"));
-    onEveryMount(
-        (volume, node) -> {
-          guest(node)
-              .await("touch /run/stop; [[ -e $1.done || -s $1.errors ]]", volume.target(node));
-          assertThat(run(volume, node, "cat $1.errors")).isEmpty();
-          String acknowledged = run(volume, node, "cat $1.acks");
-          assertThat(run(volume, peer(node), "cat $1/$3.log")).isEqualTo(acknowledged);
-          run(volume, peer(node), "for i in $(<$1/$3.log); do test -d $1/$3.$i; done");
-          assertThat(tryPeersLock(volume, peer(node))).isEqualTo("0");
-        });
+    onEveryMount((volume, node) -> {
+      guest(node).await("touch /run/stop; [[ -e $1.done || -s $1.errors ]]", volume.target(node));
+      assertThat(run(volume, node, "cat $1.errors")).isEmpty();
+      String acknowledged = run(volume, node, "cat $1.acks");
+      assertThat(run(volume, peer(node), "cat $1/$3.log")).isEqualTo(acknowledged);
+      run(volume, peer(node), "for i in $(<$1/$3.log); do test -d $1/$3.$i; done");
+      assertThat(tryPeersLock(volume, peer(node))).isEqualTo("0");
+    });
   }
 
   private void readOnlyTargetsAndGroupsWork(TestCluster cluster, CsiVolume volume, String node)

@@ -165,10 +165,8 @@ final class SharedVolumeBenchmark {
       double slowest = 0;
       for (var seconds :
           IntStream.range(0, STREAMS)
-              .mapToObj(
-                  i ->
-                      threads.submit(
-                          () -> client.run(verb, "stream" + i, REQUEST_BYTES, 0, requests)))
+              .mapToObj(i ->
+                  threads.submit(() -> client.run(verb, "stream" + i, REQUEST_BYTES, 0, requests)))
               .toList()) {
         slowest = Math.max(slowest, Double.parseDouble(seconds.get()));
       }

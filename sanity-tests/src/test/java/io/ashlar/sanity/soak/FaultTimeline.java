@@ -155,10 +155,9 @@ public final class FaultTimeline {
 
   /** Like {@link #call}, without a result. */
   public void retry(Beside.Work work) throws Exception {
-    call(
-        () -> {
-          work.run();
-          return true;
-        });
+    call(() -> {
+      work.run();
+      return true;
+    });
   }
 }

@@ -124,9 +124,8 @@ public record LogAudit(FaultTimeline faults) {
       // The node reports it for 75 seconds, once the volume is opened again.
       case "LogTailUnverified" ->
           faults.since(Instant.MIN).stream()
-              .anyMatch(
-                  it ->
-                      it.containsValue(Effect.POWER_LOSS) || it.containsValue(Effect.DISK_FAILURE));
+              .anyMatch(it ->
+                  it.containsValue(Effect.POWER_LOSS) || it.containsValue(Effect.DISK_FAILURE));
       case "LinkSlow" -> !struck.isEmpty() || faults.wasOverloaded(time);
       case "DiskSlow" -> struck.containsValue(Effect.STOP) || faults.wasOverloaded(time);
       case "DiskStalled", "StateDirectoryUnhealthy", "BackupTargetUnhealthy" ->

@@ -37,9 +37,8 @@ public record ResourceUse(Map<String, Integer> handles, long freeBytes) {
     Commands.run(30, List.of("sh", "-c", list, process.toString()))
         .lines()
         .filter(it -> !it.endsWith(".jar"))
-        .forEach(
-            it ->
-                handles.merge(it.replaceAll("/.*", "file").replaceAll("\\d", ""), 1, Integer::sum));
+        .forEach(it ->
+            handles.merge(it.replaceAll("/.*", "file").replaceAll("\\d", ""), 1, Integer::sum));
     return new ResourceUse(
         handles,
         machine.startsWith("node")
@@ -50,14 +49,12 @@ public record ResourceUse(Map<String, Integer> handles, long freeBytes) {
   /** Compares two samples of an empty cluster. */
   public List<String> leaksSince(ResourceUse before) {
     List<String> leaks = new ArrayList<>();
-    handles.forEach(
-        (kind, count) -> {
-          int former = before.handles.getOrDefault(kind, 0);
-          if (count
-              > former + (kind.startsWith("thread disk-disk") ? DISK_THREADS : HANDLES_SLACK)) {
-            leaks.add("%s: %d, formerly %d".formatted(kind, count, former));
-          }
-        });
+    handles.forEach((kind, count) -> {
+      int former = before.handles.getOrDefault(kind, 0);
+      if (count > former + (kind.startsWith("thread disk-disk") ? DISK_THREADS : HANDLES_SLACK)) {
+        leaks.add("%s: %d, formerly %d".formatted(kind, count, former));
+      }
+    });
     if (before.freeBytes - freeBytes > BYTES_SLACK) {
       leaks.add((before.freeBytes - freeBytes) / 1024 + " KiB of its pool");
     }

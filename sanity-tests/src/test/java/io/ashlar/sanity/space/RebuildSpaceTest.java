@@ -52,11 +52,10 @@ final class RebuildSpaceTest {
 
     cluster.act("poweroff", "node3");
     JsonNode status =
-        awaitStatus(
-            it ->
-                has(it, "RebuildNeedsSpace")
-                    && !has(it, "VolumeResyncing")
-                    && it.at("/volumes/byState/Healthy").asInt() > VOLUMES - REPLICAS_PER_NODE);
+        awaitStatus(it ->
+            has(it, "RebuildNeedsSpace")
+                && !has(it, "VolumeResyncing")
+                && it.at("/volumes/byState/Healthy").asInt() > VOLUMES - REPLICAS_PER_NODE);
     System.out.println(cluster.cli(TOP, "status"));
     assertThat(status.at("/volumes/byState/Degraded").asInt()).isPositive();
     assertThat(status.toString())

@@ -90,16 +90,15 @@ final class SpaceWaitTest {
   }
 
   private void awaitDirtyPagesBounded(boolean bounded) {
-    nodes.forEach(
-        (pod, node) -> {
-          String probe =
-              node.equals(WITHOUT_LIMITS)
-                  ? "findmnt -no OPTIONS %s | grep -cw sync; true"
-                  : "cat /sys/class/bdi/$(mountpoint -d %s)/strict_limit";
-          Waits.awaitValue(
-              probe,
-              () -> pod.shell().run(probe.formatted(pod.directory())),
-              (bounded ? "1" : "0")::equals);
-        });
+    nodes.forEach((pod, node) -> {
+      String probe =
+          node.equals(WITHOUT_LIMITS)
+              ? "findmnt -no OPTIONS %s | grep -cw sync; true"
+              : "cat /sys/class/bdi/$(mountpoint -d %s)/strict_limit";
+      Waits.awaitValue(
+          probe,
+          () -> pod.shell().run(probe.formatted(pod.directory())),
+          (bounded ? "1" : "0")::equals);
+    });
   }
 }

@@ -57,14 +57,13 @@ final class ClientGenerator {
   }
 
   private static void merge(ObjectNode into, JsonNode from) {
-    from.forEachEntry(
-        (key, value) -> {
-          if (into.get(key) instanceof ObjectNode existing) {
-            merge(existing, value);
-          } else {
-            into.set(key, value);
-          }
-        });
+    from.forEachEntry((key, value) -> {
+      if (into.get(key) instanceof ObjectNode existing) {
+        merge(existing, value);
+      } else {
+        into.set(key, value);
+      }
+    });
   }
 
   /** Leaves unchanged files alone, so that Maven does not recompile the module. */

@@ -46,12 +46,11 @@ record OperationMethods(SchemaTypes types) {
     String url =
         PATH_PARAMETER
             .matcher('"' + path + '"')
-            .replaceAll(
-                match -> {
-                  String argument = JavaText.member(match.group(1));
-                  arguments.add("String " + argument);
-                  return "\" + Urls.encode(" + argument + ") + \"";
-                })
+            .replaceAll(match -> {
+              String argument = JavaText.member(match.group(1));
+              arguments.add("String " + argument);
+              return "\" + Urls.encode(" + argument + ") + \"";
+            })
             .replace(" + \"\"", "");
 
     JsonNode request = types.resolve(operation.path("requestBody"));

@@ -81,24 +81,22 @@ public final class JobRun implements BenchRun {
     return classes.stream()
         .filter(it -> ObjectApi.name(it).equals(spec.storageClass()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new Failure(
-                    ExitCodes.NOT_FOUND,
-                    "there is no Ashlar StorageClass '%s'".formatted(spec.storageClass()),
-                    "Choose one with --storage-class: "
-                        + classes.stream().map(ObjectApi::name).toList()));
+        .orElseThrow(() ->
+            new Failure(
+                ExitCodes.NOT_FOUND,
+                "there is no Ashlar StorageClass '%s'".formatted(spec.storageClass()),
+                "Choose one with --storage-class: "
+                    + classes.stream().map(ObjectApi::name).toList()));
   }
 
   private JsonNode daemonPod() throws Failure, Pending, InterruptedException {
     return api.find(
             "/apis/apps/v1/namespaces/%s/daemonsets/ashlar-node".formatted(Urls.encode(namespace)))
-        .orElseThrow(
-            () ->
-                new Failure(
-                    ExitCodes.NOT_FOUND,
-                    "there is no DaemonSet ashlar-node in namespace " + namespace,
-                    "Check --ashlar-namespace."))
+        .orElseThrow(() ->
+            new Failure(
+                ExitCodes.NOT_FOUND,
+                "there is no DaemonSet ashlar-node in namespace " + namespace,
+                "Check --ashlar-namespace."))
         .at("/spec/template/spec");
   }
 

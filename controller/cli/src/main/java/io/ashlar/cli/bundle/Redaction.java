@@ -50,13 +50,12 @@ final class Redaction {
           array.arrayNode().addAll(array.valueStream().map(Redaction::of).toList());
       case ObjectNode object -> {
         ObjectNode copy = object.objectNode();
-        object.forEachEntry(
-            (key, value) ->
-                copy.set(
-                    key,
-                    value.isTextual() && SECRET_FIELD.matcher(key).find()
-                        ? TextNode.valueOf(MASK)
-                        : of(value)));
+        object.forEachEntry((key, value) ->
+            copy.set(
+                key,
+                value.isTextual() && SECRET_FIELD.matcher(key).find()
+                    ? TextNode.valueOf(MASK)
+                    : of(value)));
         yield copy.remove(DROPPED);
       }
       default -> json;

@@ -56,12 +56,11 @@ public record ClaimBinding(ObjectApi api) {
   public JsonNode volume(String name) throws Failure, Pending, InterruptedException {
     return api.find(volumePath(name))
         .filter(it -> !ObjectApi.isTerminating(it))
-        .orElseThrow(
-            () ->
-                new Failure(
-                    ExitCodes.FAILED,
-                    "PersistentVolume %s has been deleted".formatted(name),
-                    "Check the claim and its volumes with 'kubectl get pv'."));
+        .orElseThrow(() ->
+            new Failure(
+                ExitCodes.FAILED,
+                "PersistentVolume %s has been deleted".formatted(name),
+                "Check the claim and its volumes with 'kubectl get pv'."));
   }
 
   public void retain(String volume) throws Failure, Pending, InterruptedException {

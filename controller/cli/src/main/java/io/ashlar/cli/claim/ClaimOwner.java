@@ -48,12 +48,11 @@ public record ClaimOwner(ClaimId claim, JsonNode reference) {
         && api.find(
                 "/apis/%s/namespaces/%s/%s/%s"
                     .formatted(version, claim.namespace(), pause.get().plural, Urls.encode(name())))
-            .filter(
-                it ->
-                    it.at("/metadata/annotations")
-                        .path(pause.get().annotation)
-                        .asText()
-                        .equals(pause.get().value))
+            .filter(it ->
+                it.at("/metadata/annotations")
+                    .path(pause.get().annotation)
+                    .asText()
+                    .equals(pause.get().value))
             .isPresent()) {
       return;
     }
@@ -62,10 +61,9 @@ public record ClaimOwner(ClaimId claim, JsonNode reference) {
         "claim %s is controlled by %s, whose operator would create it again, empty"
             .formatted(claim, this),
         pause
-            .map(
-                it ->
-                    "%s, annotate %s with %s=%s, and repeat the command."
-                        .formatted(it.before, this, it.annotation, it.value))
+            .map(it ->
+                "%s, annotate %s with %s=%s, and repeat the command."
+                    .formatted(it.before, this, it.annotation, it.value))
             .orElse("Pause or stop the operator, and repeat the command with --operator-paused."));
   }
 

@@ -39,10 +39,9 @@ public record ClaimWorkloads(ObjectApi api, ClaimId claim) {
       JsonNode owner = topController(pod);
       if (!ObjectApi.isTerminating(pod)
           && workloads.stream()
-              .noneMatch(
-                  it ->
-                      it.kind().equals(owner.path("kind").asText())
-                          && it.name().equals(owner.path("name").asText()))) {
+              .noneMatch(it ->
+                  it.kind().equals(owner.path("kind").asText())
+                      && it.name().equals(owner.path("name").asText()))) {
         unmanaged.add(ObjectApi.name(pod));
       }
     }

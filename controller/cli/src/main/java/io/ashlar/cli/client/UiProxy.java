@@ -103,10 +103,9 @@ public final class UiProxy implements AutoCloseable {
               path,
               request ->
                   request
-                      .headers(
-                          headers ->
-                              headers.put(
-                                  "If-Match", exchange.getRequestHeaders().getFirst("If-Match")))
+                      .headers(headers ->
+                          headers.put(
+                              "If-Match", exchange.getRequestHeaders().getFirst("If-Match")))
                       .body(
                           body.length == 0
                               ? null

@@ -47,17 +47,16 @@ public final class ClaimSelection {
       for (String name : named) {
         volumes.add(inContext(api, command, name));
       }
-      return volumes;
+      return List.copyOf(volumes);
     }
     String namespace =
         command
             .namespace()
-            .orElseThrow(
-                () ->
-                    new Failure(
-                        ExitCodes.INVALID_USAGE,
-                        "no volume is named",
-                        "Add -n NAMESPACE or --volume."));
+            .orElseThrow(() ->
+                new Failure(
+                    ExitCodes.INVALID_USAGE,
+                    "no volume is named",
+                    "Add -n NAMESPACE or --volume."));
     List<String> claims =
         api
             .all(Operations.listVolumes().namespace(namespace).selector(selector), Volume::id)

@@ -80,9 +80,8 @@ public record KitCheck(RecoveryKit kit, Consumer<String> report) {
             "secret",
             "keySecret",
             "key-file")
-        .forEach(
-            (field, option) ->
-                tool.command().add("--" + option + "=" + spec.path(field).asText("")));
+        .forEach((field, option) ->
+            tool.command().add("--" + option + "=" + spec.path(field).asText("")));
     keyFiles.forEach(it -> tool.command().add("--check-key-file=" + it));
     tool.environment().remove("ASHLAR_KUBECTL_PLUGIN");
     int code = tool.inheritIO().start().waitFor();

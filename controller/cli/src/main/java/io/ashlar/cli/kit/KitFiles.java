@@ -102,10 +102,9 @@ record KitFiles(RecoveryKit kit, Path folder) {
     return Stream.concat(
             clusterKey().stream(),
             kit.secrets().entrySet().stream()
-                .filter(
-                    it ->
-                        it.getValue().containsKey(RecoveryKit.KEY_ENTRY)
-                            || it.getValue().containsKey("vault-address"))
+                .filter(it ->
+                    it.getValue().containsKey(RecoveryKit.KEY_ENTRY)
+                        || it.getValue().containsKey("vault-address"))
                 .map(it -> pathOf(it.getKey())))
         .toList();
   }

@@ -74,10 +74,8 @@ public record KitRestore(RecoveryKit kit, Api api, Consumer<String> report) {
 
   private boolean namesSecret(String name) {
     return kit.targets().values().stream()
-        .anyMatch(
-            it ->
-                name.equals(it.path("secret").asText())
-                    || name.equals(it.path("keySecret").asText()));
+        .anyMatch(it ->
+            name.equals(it.path("secret").asText()) || name.equals(it.path("keySecret").asText()));
   }
 
   /** The kit's key wraps new data again, so that the kit keeps opening the cluster's backups. */

@@ -181,12 +181,11 @@ public record RecoveryKit(
   public static RecoveryKit read(Path file) throws Failure {
     try (InputStream in = new FileInputStream(file.toFile())) {
       return parse(in.readNBytes(BYTES_MAX))
-          .orElseThrow(
-              () ->
-                  new Failure(
-                      ExitCodes.FAILED,
-                      file + " is not a complete recovery kit, or is from a newer release",
-                      "Give a file that 'ashlar cluster recovery-kit' has written."));
+          .orElseThrow(() ->
+              new Failure(
+                  ExitCodes.FAILED,
+                  file + " is not a complete recovery kit, or is from a newer release",
+                  "Give a file that 'ashlar cluster recovery-kit' has written."));
     } catch (IOException failed) {
       throw new Failure(ExitCodes.FAILED, "cannot read " + failed.getMessage(), "Check the path.");
     }

@@ -183,13 +183,12 @@ public final class Migration {
     MigrationState state =
         store
             .load()
-            .orElseThrow(
-                () ->
-                    new Failure(
-                        ExitCodes.NOT_FOUND,
-                        "claim %s has no migration to roll back".formatted(id),
-                        "It has been rolled back already, was never migrated, or its old volume is"
-                            + " deleted."));
+            .orElseThrow(() ->
+                new Failure(
+                    ExitCodes.NOT_FOUND,
+                    "claim %s has no migration to roll back".formatted(id),
+                    "It has been rolled back already, was never migrated, or its old volume is"
+                        + " deleted."));
     if (!state.phase.isRollback() && state.phase.rollback() == Phase.REVERTING) {
       operator.confirm(
           "What was written since the migration stays on volume %s and is not copied back. Restart the workload of claim %s on volume %s?"
@@ -215,12 +214,11 @@ public final class Migration {
         store
             .load()
             .filter(it -> it.runner.equals(runner))
-            .orElseThrow(
-                () ->
-                    new Failure(
-                        ExitCodes.FAILED,
-                        "another command has taken over the migration of claim " + id,
-                        "Follow that command."));
+            .orElseThrow(() ->
+                new Failure(
+                    ExitCodes.FAILED,
+                    "another command has taken over the migration of claim " + id,
+                    "Follow that command."));
     if (state.phase != Phase.DONE && !announced.equals(Optional.of(state.phase))) {
       announced = Optional.of(state.phase);
       operator.announce(state.phase.description());
@@ -279,12 +277,11 @@ public final class Migration {
                   "/apis/apps/v1/namespaces/%s/daemonsets/ashlar-node"
                       .formatted(Urls.encode(namespace)))
               .map(it -> it.at("/spec/template/spec/containers/0/image").asText())
-              .orElseThrow(
-                  () ->
-                      new Failure(
-                          ExitCodes.FAILED,
-                          "there is no DaemonSet ashlar-node in namespace " + namespace,
-                          "Install Ashlar, or name its image with --image."));
+              .orElseThrow(() ->
+                  new Failure(
+                      ExitCodes.FAILED,
+                      "there is no DaemonSet ashlar-node in namespace " + namespace,
+                      "Install Ashlar, or name its image with --image."));
     }
     return image;
   }

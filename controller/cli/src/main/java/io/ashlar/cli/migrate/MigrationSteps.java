@@ -211,13 +211,12 @@ final class MigrationSteps {
       }
       Optional<JsonNode> claim = binding.findExpected(id, List.of(source, state.target));
       // An owner may have been replaced since, and Kubernetes deletes a claim whose owner is gone.
-      claim.ifPresent(
-          it ->
-              state
-                  .claim
-                  .withObject("/metadata")
-                  .putArray("ownerReferences")
-                  .addAll(it.at("/metadata/ownerReferences").valueStream().toList()));
+      claim.ifPresent(it ->
+          state
+              .claim
+              .withObject("/metadata")
+              .putArray("ownerReferences")
+              .addAll(it.at("/metadata/ownerReferences").valueStream().toList()));
     }
     enter(next);
   }
@@ -264,12 +263,11 @@ final class MigrationSteps {
   private JsonNode unchangedClaim() throws Failure, Pending, InterruptedException {
     return api.find(id.path())
         .filter(it -> ClaimBinding.hasVolume(it, source))
-        .orElseThrow(
-            () ->
-                new Failure(
-                    ExitCodes.FAILED,
-                    "claim %s was deleted or replaced during its migration".formatted(id),
-                    "Delete the unfinished copy with --rollback."));
+        .orElseThrow(() ->
+            new Failure(
+                ExitCodes.FAILED,
+                "claim %s was deleted or replaced during its migration".formatted(id),
+                "Delete the unfinished copy with --rollback."));
   }
 
   private void requireSameSource() throws Failure, Pending, InterruptedException {

@@ -51,12 +51,11 @@ record Planner(ObjectApi api, ClaimId id) {
   private JsonNode boundClaim() throws Failure, Pending, InterruptedException {
     JsonNode claim =
         api.find(id.path())
-            .orElseThrow(
-                () ->
-                    new Failure(
-                        ExitCodes.NOT_FOUND,
-                        "claim %s does not exist".formatted(id),
-                        "List the claims with 'kubectl get pvc -A'."));
+            .orElseThrow(() ->
+                new Failure(
+                    ExitCodes.NOT_FOUND,
+                    "claim %s does not exist".formatted(id),
+                    "List the claims with 'kubectl get pvc -A'."));
     if (!ClaimBinding.isBound(claim) || ObjectApi.isTerminating(claim)) {
       throw refusal("it is not bound, or is being deleted", "See 'kubectl describe pvc'.");
     }
@@ -78,12 +77,11 @@ record Planner(ObjectApi api, ClaimId id) {
         classes.stream()
             .filter(it -> ObjectApi.name(it).equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    refusal(
-                        "there is no Ashlar StorageClass '%s'".formatted(name),
-                        "Choose one with --storage-class: "
-                            + classes.stream().map(ObjectApi::name).toList()));
+            .orElseThrow(() ->
+                refusal(
+                    "there is no Ashlar StorageClass '%s'".formatted(name),
+                    "Choose one with --storage-class: "
+                        + classes.stream().map(ObjectApi::name).toList()));
     if (chosen.path("parameters").toString().contains("${pvc.name}")) {
       throw refusal(
           "StorageClass %s names a Secret by ${pvc.name}, but the volume is provisioned under a temporary name"
@@ -95,12 +93,11 @@ record Planner(ObjectApi api, ClaimId id) {
 
   private static String defaultClass(List<JsonNode> classes) {
     return classes.stream()
-        .filter(
-            it ->
-                classes.size() == 1
-                    || it.at("/metadata/annotations")
-                        .path("storageclass.kubernetes.io/is-default-class")
-                        .asBoolean())
+        .filter(it ->
+            classes.size() == 1
+                || it.at("/metadata/annotations")
+                    .path("storageclass.kubernetes.io/is-default-class")
+                    .asBoolean())
         .map(ObjectApi::name)
         .findFirst()
         .orElse("ashlar");

@@ -48,11 +48,10 @@ record PodTraits(
             : ObjectApi.object(),
         spec.at("/securityContext/seLinuxChangePolicy").asText(),
         contexts.stream()
-            .anyMatch(
-                it ->
-                    it.path("privileged").asBoolean()
-                        || it.at("/capabilities/add")
-                            .valueStream()
-                            .anyMatch(name -> name.asText().endsWith("SYS_ADMIN"))));
+            .anyMatch(it ->
+                it.path("privileged").asBoolean()
+                    || it.at("/capabilities/add")
+                        .valueStream()
+                        .anyMatch(name -> name.asText().endsWith("SYS_ADMIN"))));
   }
 }

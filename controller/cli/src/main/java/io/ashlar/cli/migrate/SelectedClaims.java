@@ -25,11 +25,10 @@ public final class SelectedClaims {
             .path("items")
             .valueStream()
             .map(it -> it.path("metadata"))
-            .map(
-                it ->
-                    it.path("annotations")
-                        .path(ClaimManifests.MIGRATION_OF)
-                        .asText(it.path("name").asText()))
+            .map(it ->
+                it.path("annotations")
+                    .path(ClaimManifests.MIGRATION_OF)
+                    .asText(it.path("name").asText()))
             .distinct()
             .sorted()
             .map(it -> new ClaimId(namespace, it))

@@ -45,14 +45,12 @@ public record ClusterChecks(Kubernetes kubernetes, String namespace, List<JsonNo
 
   public List<String> readyNodes() {
     return nodes.stream()
-        .filter(
-            node ->
-                node.at("/status/conditions")
-                    .valueStream()
-                    .anyMatch(
-                        it ->
-                            it.path("type").asText().equals("Ready")
-                                && it.path("status").asText().equals("True")))
+        .filter(node ->
+            node.at("/status/conditions")
+                .valueStream()
+                .anyMatch(it ->
+                    it.path("type").asText().equals("Ready")
+                        && it.path("status").asText().equals("True")))
         .map(node -> node.at("/metadata/name").asText())
         .toList();
   }
@@ -90,10 +88,8 @@ public record ClusterChecks(Kubernetes kubernetes, String namespace, List<JsonNo
     long ephemeral =
         nodes.stream()
             .map(node -> node.at("/metadata/labels"))
-            .filter(
-                it ->
-                    EphemeralNodes.lacksChoice(
-                        key -> Optional.ofNullable(it.path(key).textValue())))
+            .filter(it ->
+                EphemeralNodes.lacksChoice(key -> Optional.ofNullable(it.path(key).textValue())))
             .count();
     return Check.advised(
         CLUSTER,
@@ -107,11 +103,10 @@ public record ClusterChecks(Kubernetes kubernetes, String namespace, List<JsonNo
 
   public List<Check> kernels() {
     return nodes.stream()
-        .map(
-            node ->
-                HostChecks.kernel(
-                    node.at("/metadata/name").asText(),
-                    node.at("/status/nodeInfo/kernelVersion").asText()))
+        .map(node ->
+            HostChecks.kernel(
+                node.at("/metadata/name").asText(),
+                node.at("/status/nodeInfo/kernelVersion").asText()))
         .toList();
   }
 
@@ -155,11 +150,10 @@ public record ClusterChecks(Kubernetes kubernetes, String namespace, List<JsonNo
             .path("items")
             .valueStream()
             .filter(it -> !it.path("provisioner").asText().equals("csi.ashlar.io"))
-            .filter(
-                it ->
-                    it.at("/metadata/annotations")
-                        .path("storageclass.kubernetes.io/is-default-class")
-                        .asBoolean())
+            .filter(it ->
+                it.at("/metadata/annotations")
+                    .path("storageclass.kubernetes.io/is-default-class")
+                    .asBoolean())
             .map(it -> it.at("/metadata/name").asText())
             .toList();
     return Check.advised(

@@ -96,17 +96,14 @@ public final class NodeProbes {
             : replicationPort;
     List<String> names = new ArrayList<>();
     List<String> peers = new ArrayList<>();
-    hosts.forEach(
-        (node, result) ->
-            result
-                .replicationHost()
-                .ifPresent(
-                    host -> {
-                      names.add(node);
-                      peers.add(
-                          "%s=%s:%d"
-                              .formatted(node, host.contains(":") ? "[" + host + "]" : host, port));
-                    }));
+    hosts.forEach((node, result) ->
+        result
+            .replicationHost()
+            .ifPresent(host -> {
+              names.add(node);
+              peers.add(
+                  "%s=%s:%d".formatted(node, host.contains(":") ? "[" + host + "]" : host, port));
+            }));
     SortedMap<String, List<String>> arguments = new TreeMap<>();
     for (int index = 0; index < peers.size() && peers.size() > 1; index++) {
       arguments.put(

@@ -63,9 +63,8 @@ public final class HistoryView implements View<RestorePoint> {
                     .formatted(volume.cluster()),
             volume
                 .predecessor()
-                .map(
-                    it ->
-                        ", from " + it + volume.forkPoint().map(number -> "@" + number).orElse(""))
+                .map(it ->
+                    ", from " + it + volume.forkPoint().map(number -> "@" + number).orElse(""))
                 .orElse(""),
             volume.head() ? "" : ", replaced");
   }

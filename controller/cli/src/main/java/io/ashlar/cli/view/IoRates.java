@@ -37,11 +37,10 @@ public record IoRates(
     Map<String, IoSample> earlier =
         before.stream().collect(Collectors.toMap(IoSample::id, it -> it));
     return after.stream()
-        .flatMap(
-            now ->
-                Stream.ofNullable(earlier.get(now.id()))
-                    .filter(then -> comparable(then, now))
-                    .map(then -> of(then, now)))
+        .flatMap(now ->
+            Stream.ofNullable(earlier.get(now.id()))
+                .filter(then -> comparable(then, now))
+                .map(then -> of(then, now)))
         .toList();
   }
 

@@ -105,14 +105,10 @@ public final class NodeView implements View<Node> {
         "Copies", node.copies() + ", " + ByteSizes.text(node.provisionedBytes()) + " provisioned");
     node.disks()
         .orElse(List.of())
-        .forEach(
-            it ->
-                lines.add(
-                    "Disk",
-                    it.path()
-                        + " "
-                        + it.state()
-                        + it.diskClass().map(DiskView::classNote).orElse("")));
+        .forEach(it ->
+            lines.add(
+                "Disk",
+                it.path() + " " + it.state() + it.diskClass().map(DiskView::classNote).orElse("")));
     lines.add("Attached", node.attached());
     node.topology().forEach((key, value) -> lines.add("Topology", key + "=" + value));
     lines.add("Replication", node.replicationAddress());

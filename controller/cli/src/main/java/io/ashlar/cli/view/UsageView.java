@@ -52,10 +52,8 @@ public final class UsageView {
             ByteSizes.text(growth),
             usage
                 .fullAt()
-                .map(
-                    it ->
-                        "until about "
-                            + LocalDate.ofInstant(Instant.parse(it), ZoneId.systemDefault()))
+                .map(it ->
+                    "until about " + LocalDate.ofInstant(Instant.parse(it), ZoneId.systemDefault()))
                 .orElse("for over ten years"));
   }
 }

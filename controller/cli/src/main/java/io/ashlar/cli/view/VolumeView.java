@@ -64,21 +64,18 @@ public final class VolumeView implements View<Volume> {
         volume
             .attachedNodes()
             .filter(nodes -> nodes.size() > 1)
-            .map(
-                nodes ->
-                    "%s (%s coordinates)"
-                        .formatted(String.join(", ", nodes), volume.node().orElse("-")))
+            .map(nodes ->
+                "%s (%s coordinates)"
+                    .formatted(String.join(", ", nodes), volume.node().orElse("-")))
             .or(volume::node)
             .orElse("no node"));
     volume.share().ifPresent(share -> addShare(share, lines));
     volume.rollbackTo().ifPresent(snapshot -> lines.add("Goes back to", snapshot));
     volume
         .rollbackState()
-        .ifPresent(
-            state ->
-                lines.add(
-                    "Rollback",
-                    state + volume.rollbackWaitingFor().map(it -> ": " + it).orElse("")));
+        .ifPresent(state ->
+            lines.add(
+                "Rollback", state + volume.rollbackWaitingFor().map(it -> ": " + it).orElse("")));
     volume.lastBackupAt().ifPresent(_ -> lines.add("Last backup", lastBackup(volume)));
     addSettings(volume, lines);
     String label = "Copies";
@@ -106,15 +103,14 @@ public final class VolumeView implements View<Volume> {
     }
     volume
         .link()
-        .ifPresent(
-            link -> {
-              lines.add("Linked to", link.source() + (link.flattening() ? " (flattening)" : ""));
-              lines.add(
-                  "Shared",
-                  "up to %s on %s"
-                      .formatted(
-                          ByteSizes.text(link.sharedBytes()), String.join(", ", link.sharedOn())));
-            });
+        .ifPresent(link -> {
+          lines.add("Linked to", link.source() + (link.flattening() ? " (flattening)" : ""));
+          lines.add(
+              "Shared",
+              "up to %s on %s"
+                  .formatted(
+                      ByteSizes.text(link.sharedBytes()), String.join(", ", link.sharedOn())));
+        });
   }
 
   private static void addShare(VolumeShare share, Details lines) {
@@ -157,9 +153,8 @@ public final class VolumeView implements View<Volume> {
         + (replica.leaving().orElse(false) ? ", leaving" : "")
         + replica
             .resync()
-            .map(
-                it ->
-                    ResyncProgress.remainder(it.leftBytes(), it.bytesPerSecond(), it.secondsLeft()))
+            .map(it ->
+                ResyncProgress.remainder(it.leftBytes(), it.bytesPerSecond(), it.secondsLeft()))
             .orElse("");
   }
 }

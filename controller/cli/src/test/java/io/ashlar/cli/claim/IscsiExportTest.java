@@ -148,38 +148,29 @@ final class IscsiExportTest {
 
   @Test
   void refusesBadOptions() {
-    assertThatThrownBy(
-            () ->
-                new IscsiOptions(
-                    "LoadBalancer",
-                    List.of(),
-                    List.of(),
-                    "",
-                    "",
-                    IscsiOptions.DEFAULT_PORT,
-                    Map.of()))
+    assertThatThrownBy(() ->
+            new IscsiOptions(
+                "LoadBalancer", List.of(), List.of(), "", "", IscsiOptions.DEFAULT_PORT, Map.of()))
         .hasMessageContaining("needs --allow");
-    assertThatThrownBy(
-            () ->
-                new IscsiOptions(
-                    "NodePort",
-                    List.of("10.0.0.0/33"),
-                    List.of(),
-                    "",
-                    "",
-                    IscsiOptions.DEFAULT_PORT,
-                    Map.of()))
+    assertThatThrownBy(() ->
+            new IscsiOptions(
+                "NodePort",
+                List.of("10.0.0.0/33"),
+                List.of(),
+                "",
+                "",
+                IscsiOptions.DEFAULT_PORT,
+                Map.of()))
         .hasMessageContaining("invalid --allow");
-    assertThatThrownBy(
-            () ->
-                new IscsiOptions(
-                    "ClusterIP",
-                    List.of(),
-                    List.of("ALL"),
-                    "",
-                    "",
-                    IscsiOptions.DEFAULT_PORT,
-                    Map.of()))
+    assertThatThrownBy(() ->
+            new IscsiOptions(
+                "ClusterIP",
+                List.of(),
+                List.of("ALL"),
+                "",
+                "",
+                IscsiOptions.DEFAULT_PORT,
+                Map.of()))
         .hasMessageContaining("invalid --initiator");
   }
 }

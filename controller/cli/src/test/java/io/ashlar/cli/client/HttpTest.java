@@ -20,12 +20,11 @@ final class HttpTest {
         Http http = Http.unix(socket)) {
       server.bind(UnixDomainSocketAddress.of(socket));
       FutureTask<Integer> closing =
-          new FutureTask<>(
-              () -> {
-                try (SocketChannel client = server.accept()) {
-                  return client.read(ByteBuffer.allocate(4096));
-                }
-              });
+          new FutureTask<>(() -> {
+            try (SocketChannel client = server.accept()) {
+              return client.read(ByteBuffer.allocate(4096));
+            }
+          });
       Thread.ofPlatform().start(closing);
 
       assertThatIOException()

@@ -350,16 +350,15 @@ final class FakeCluster implements ObjectApi {
 
   /** RFC 7386. */
   private static void merge(ObjectNode object, JsonNode patch) {
-    patch.forEachEntry(
-        (key, value) -> {
-          if (value.isNull()) {
-            object.remove(key);
-          } else if (value.isObject()) {
-            merge(object.withObjectProperty(key), value);
-          } else {
-            object.set(key, value.deepCopy());
-          }
-        });
+    patch.forEachEntry((key, value) -> {
+      if (value.isNull()) {
+        object.remove(key);
+      } else if (value.isObject()) {
+        merge(object.withObjectProperty(key), value);
+      } else {
+        object.set(key, value.deepCopy());
+      }
+    });
   }
 
   private static ObjectNode yaml(String text) {

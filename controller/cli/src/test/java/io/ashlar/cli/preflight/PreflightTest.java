@@ -114,21 +114,19 @@ final class PreflightTest {
     IntStream.range(0, 50).forEach(it -> hosts.put("n" + it, host("10.0.0." + it, true)));
     Map<String, List<String>> tested = new HashMap<>();
     NodeProbes.networkArguments(hosts, List.of(7433, 7434, 7435))
-        .forEach(
-            (node, arguments) ->
-                tested.put(
-                    node,
-                    Stream.of(arguments.getFirst().replace("--peers=", "").split(","))
-                        .map(it -> Peer.parse(it).name())
-                        .toList()));
+        .forEach((node, arguments) ->
+            tested.put(
+                node,
+                Stream.of(arguments.getFirst().replace("--peers=", "").split(","))
+                    .map(it -> Peer.parse(it).name())
+                    .toList()));
 
     assertThat(tested)
         .hasSize(50)
-        .allSatisfy(
-            (node, peers) ->
-                assertThat(peers)
-                    .hasSize(17)
-                    .contains(node)
-                    .allMatch(peer -> tested.get(peer).contains(node)));
+        .allSatisfy((node, peers) ->
+            assertThat(peers)
+                .hasSize(17)
+                .contains(node)
+                .allMatch(peer -> tested.get(peer).contains(node)));
   }
 }

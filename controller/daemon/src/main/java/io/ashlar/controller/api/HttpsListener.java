@@ -50,11 +50,10 @@ final class HttpsListener implements AutoCloseable {
             tls,
             config -> {
               // The Kubernetes service proxy sends a Host that no certificate of ours names.
-              config.jetty.modifyHttpConfiguration(
-                  http -> {
-                    http.addCustomizer(new SecureRequestCustomizer(false));
-                    http.setRequestHeaderSize(HEADER_BYTES_MAX);
-                  });
+              config.jetty.modifyHttpConfiguration(http -> {
+                http.addCustomizer(new SecureRequestCustomizer(false));
+                http.setRequestHeaderSize(HEADER_BYTES_MAX);
+              });
               router.configure(config, exchange -> Session.authenticate(exchange, authenticators));
             });
   }

@@ -116,10 +116,9 @@ final class AttachAdmission {
     boolean quarantined = cluster.nodes().machine(node).filter(it -> it.quarantined()).isPresent();
     List<NodeId> beyond =
         inSync.stream()
-            .filter(
-                it ->
-                    network.isBroken(node, it)
-                        || (quarantined && network.links().stallsWrites(node, it)))
+            .filter(it ->
+                network.isBroken(node, it)
+                    || (quarantined && network.links().stallsWrites(node, it)))
             .toList();
     boolean ownFault = beyond.stream().anyMatch(it -> !network.isCutOff(it));
     if (ownFault && inSync.size() - beyond.size() < record.spec().copiesToWrite()) {

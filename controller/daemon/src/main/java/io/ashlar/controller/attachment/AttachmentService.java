@@ -101,10 +101,9 @@ public final class AttachmentService {
     return Optional.of(nodeId)
         .filter(id -> id.matches("[A-Za-z0-9][A-Za-z0-9._-]*") && id.length() <= 128)
         .flatMap(id -> cluster.nodes().find(new NodeId(id)))
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    Kind.NOT_FOUND, "node '%s' does not exist: it has never registered", nodeId));
+        .orElseThrow(() ->
+            new RefusedException(
+                Kind.NOT_FOUND, "node '%s' does not exist: it has never registered", nodeId));
   }
 
   private static void requireSameAccessType(VolumeRecord record, VolumeUse use) {
@@ -178,14 +177,13 @@ public final class AttachmentService {
       Versioned<VolumeRecord> volume, NodeStatus node, AttachRequest request) {
     Optional<VolumeRecord> attached =
         admission.admit(volume, node, attached(volume.value(), node, request));
-    attached.ifPresent(
-        record ->
-            log.info(
-                "volume attached volume={} node={} generation={} epoch={}",
-                record.id(),
-                node.id(),
-                record.membership().generation(),
-                record.membership().epoch()));
+    attached.ifPresent(record ->
+        log.info(
+            "volume attached volume={} node={} generation={} epoch={}",
+            record.id(),
+            node.id(),
+            record.membership().generation(),
+            record.membership().epoch()));
     return attached;
   }
 
@@ -269,15 +267,14 @@ public final class AttachmentService {
     VolumeRecord revoked = record.revoked();
     boolean fence = revoked.operations().fencing().isPresent();
     Optional<VolumeRecord> next = swap(volume, revoked);
-    next.ifPresent(
-        now ->
-            log.info(
-                "volume detached volume={} node={} fence={} generation={} epoch={}",
-                now.id(),
-                node,
-                fence,
-                now.membership().generation(),
-                now.membership().epoch()));
+    next.ifPresent(now ->
+        log.info(
+            "volume detached volume={} node={} fence={} generation={} epoch={}",
+            now.id(),
+            node,
+            fence,
+            now.membership().generation(),
+            now.membership().epoch()));
     return next.isPresent() && !fence;
   }
 

@@ -71,14 +71,13 @@ final class MultiAttachments {
     if (known.isEmpty()) {
       requireJoinable(record, node.id());
       Optional<VolumeRecord> attached = admission.admit(volume, node, next);
-      attached.ifPresent(
-          it ->
-              log.info(
-                  "volume attached volume={} node={} generation={} beside={}",
-                  it.id(),
-                  node.id(),
-                  it.membership().generation(),
-                  now.attachedNodes()));
+      attached.ifPresent(it ->
+          log.info(
+              "volume attached volume={} node={} generation={} beside={}",
+              it.id(),
+              node.id(),
+              it.membership().generation(),
+              now.attachedNodes()));
       return attached;
     }
     if (known.get().readOnly() != readOnly) {
@@ -126,11 +125,10 @@ final class MultiAttachments {
   void detach(String volumeId, String nodeId, Deadline deadline) {
     records
         .update(volumeId, record -> revoked(record, nodeId))
-        .ifPresent(
-            volume -> {
-              awaitFences(volume.key(), volume.value().id(), nodeId, deadline);
-              log.info("volume detached volume={} node={}", volumeId, nodeId);
-            });
+        .ifPresent(volume -> {
+          awaitFences(volume.key(), volume.value().id(), nodeId, deadline);
+          log.info("volume detached volume={} node={}", volumeId, nodeId);
+        });
   }
 
   private static VolumeRecord revoked(VolumeRecord record, String nodeId) {

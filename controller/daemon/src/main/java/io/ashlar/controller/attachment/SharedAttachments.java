@@ -121,11 +121,10 @@ public final class SharedAttachments {
       ShareReport report =
           ShareAccess.server(record)
               .map(node -> access.inform(node, volume))
-              .orElseGet(
-                  () ->
-                      ShareReport.newBuilder()
-                          .setProblem(cluster.health().of(record).message())
-                          .build());
+              .orElseGet(() ->
+                  ShareReport.newBuilder()
+                      .setProblem(cluster.health().of(record).message())
+                      .build());
       if (report.getState() == ShareReport.State.SERVING
           && !Share.of(record).address().isEmpty()
           && done.test(report)) {

@@ -51,14 +51,13 @@ public record VolumeWait(
       Optional<NodeId> node = coordinatorNode(volume).filter(stats::containsKey);
       Optional<CoordinatorWait> wait =
           node.map(it -> stats.get(it).getPowerLoss().getWaitsMap().get(volume.id().value()));
-      return wait.map(
-          it ->
-              new VolumeWait(
-                  volume,
-                  List.copyOf(it.getMissingList()),
-                  Optional.of(Duration.ofMillis(it.getMillisLeft())),
-                  it.getInUse(),
-                  node.orElseThrow()));
+      return wait.map(it ->
+          new VolumeWait(
+              volume,
+              List.copyOf(it.getMissingList()),
+              Optional.of(Duration.ofMillis(it.getMillisLeft())),
+              it.getInUse(),
+              node.orElseThrow()));
     }
 
     private Optional<VolumeWait> ahead(VolumeRecord volume) {

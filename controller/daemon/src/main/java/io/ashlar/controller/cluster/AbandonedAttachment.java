@@ -30,9 +30,8 @@ public final class AbandonedAttachment {
             .membership()
             .attachment()
             .map(Attachment::node)
-            .filter(
-                node ->
-                    cluster.nodes().isAbandoned(node) && cluster.health().survives(record, node))
+            .filter(node ->
+                cluster.nodes().isAbandoned(node) && cluster.health().survives(record, node))
             .isPresent()
         && (cluster.health().of(record).available() < record.spec().copies()
             || !record.canSpareLeaving())

@@ -59,9 +59,8 @@ public final class CloneSources {
     return made.source().isEmpty()
         || Cluster.read(volumes, made.source().get().volume())
             .map(Versioned::value)
-            .flatMap(
-                volume ->
-                    SnapshotChanges.staying(volume, made.source().get().forCopies().snapshot()))
+            .flatMap(volume ->
+                SnapshotChanges.staying(volume, made.source().get().forCopies().snapshot()))
             .isPresent();
   }
 
@@ -85,11 +84,9 @@ public final class CloneSources {
         .map(Versioned::value)
         .filter(VolumeRecord::needsSource)
         .filter(made -> made.source().orElseThrow().volume().equals(volume))
-        .anyMatch(
-            made ->
-                made.replicas().stream()
-                    .anyMatch(
-                        copy -> copy.node().equals(node) && SourceLink.readsSource(made, copy)));
+        .anyMatch(made ->
+            made.replicas().stream()
+                .anyMatch(copy -> copy.node().equals(node) && SourceLink.readsSource(made, copy)));
   }
 
   /**

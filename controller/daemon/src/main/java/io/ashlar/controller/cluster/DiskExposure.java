@@ -19,28 +19,25 @@ public record DiskExposure(Cluster cluster, NodeId node, RecordedDisks disks) {
    * cannot be verified without them.
    */
   public List<VolumeRecord> needAbsent() {
-    return volumes(
-        volume ->
-            volume.replicas().stream().anyMatch(this::mayBeOnAbsent)
-                && (!cluster.isOfThisEra(volume)
-                    || inSync(volume).stream().allMatch(this::isUnusable)));
+    return volumes(volume ->
+        volume.replicas().stream().anyMatch(this::mayBeOnAbsent)
+            && (!cluster.isOfThisEra(volume)
+                || inSync(volume).stream().allMatch(this::isUnusable)));
   }
 
   /** The volumes in which no other in-sync replica has what the reverted disks have lost. */
   public List<VolumeRecord> dependOnReverted() {
-    return volumes(
-        volume ->
-            inSync(volume).stream().anyMatch(this::isOnReverted)
-                && inSync(volume).stream().allMatch(it -> isUnusable(it) || isPartlyReverted(it)));
+    return volumes(volume ->
+        inSync(volume).stream().anyMatch(this::isOnReverted)
+            && inSync(volume).stream().allMatch(it -> isUnusable(it) || isPartlyReverted(it)));
   }
 
   /** Whether the node has shown that no record depends on the disks as they were. */
   public boolean isHarmless() {
     return cluster.nodes().isReachable(node)
         && cluster.nodes().observations().isCurrent(node)
-        && volumes(
-                it ->
-                    !cluster.isVerified(it) || it.replicas().stream().anyMatch(this::mayBeOnAbsent))
+        && volumes(it ->
+                !cluster.isVerified(it) || it.replicas().stream().anyMatch(this::mayBeOnAbsent))
             .isEmpty()
         && dependOnReverted().isEmpty();
   }

@@ -167,10 +167,9 @@ public record RollbackSpace(long growthBytes, long presentBytes) {
     return accounts(ledger, volume).stream()
         .filter(it -> it.pool().freeBytes() < ledger.policy().floorBytes(it.pool()) / 2)
         .filter(_ -> mayGrow(ledger, volume))
-        .map(
-            it ->
-                "the pool of node %s is nearly full: add a disk, or delete volumes or snapshots"
-                    .formatted(it.id()))
+        .map(it ->
+            "the pool of node %s is nearly full: add a disk, or delete volumes or snapshots"
+                .formatted(it.id()))
         .findFirst();
   }
 

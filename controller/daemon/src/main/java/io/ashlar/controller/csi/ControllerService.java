@@ -378,17 +378,13 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     Checks.requireVolumeId(request.getSourceVolumeId());
     Snapshot snapshot =
         target
-            .map(
-                it ->
-                    backups
-                        .orElseThrow()
-                        .create(request.getName(), request.getSourceVolumeId(), it))
-            .orElseGet(
-                () ->
-                    SnapshotMessages.of(
-                        services
-                            .snapshots()
-                            .create(request.getSourceVolumeId(), request.getName(), deadline())));
+            .map(it ->
+                backups.orElseThrow().create(request.getName(), request.getSourceVolumeId(), it))
+            .orElseGet(() ->
+                SnapshotMessages.of(
+                    services
+                        .snapshots()
+                        .create(request.getSourceVolumeId(), request.getName(), deadline())));
     respond(observer, CreateSnapshotResponse.newBuilder().setSnapshot(snapshot).build());
   }
 
@@ -430,9 +426,8 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     Checks.requireSnapshotId(request.getSnapshotId());
     Snapshot snapshot =
         backup(request.getSnapshotId())
-            .orElseGet(
-                () ->
-                    SnapshotMessages.listed(services.snapshots().require(request.getSnapshotId())));
+            .orElseGet(() ->
+                SnapshotMessages.listed(services.snapshots().require(request.getSnapshotId())));
     respond(observer, GetSnapshotResponse.newBuilder().setSnapshot(snapshot).build());
   }
 

@@ -57,10 +57,9 @@ final class ControlMapping {
 
   static List<PoolState> pools(List<Pool> pools) {
     return pools.stream()
-        .map(
-            pool ->
-                new PoolState(
-                    pool.getName(), pool.getTotalBytes(), pool.getFreeBytes(), pool.getFailed()))
+        .map(pool ->
+            new PoolState(
+                pool.getName(), pool.getTotalBytes(), pool.getFreeBytes(), pool.getFailed()))
         .toList();
   }
 
@@ -130,15 +129,13 @@ final class ControlMapping {
     VolumeView.Builder view = VolumeView.newBuilder();
     record
         .source()
-        .ifPresent(
-            source ->
-                source
-                    .origins()
-                    .forEach(
-                        origin ->
-                            view.addOriginsBuilder()
-                                .setVolumeId(origin.volume().value())
-                                .setLastEpoch(origin.lastEpoch())));
+        .ifPresent(source ->
+            source
+                .origins()
+                .forEach(origin ->
+                    view.addOriginsBuilder()
+                        .setVolumeId(origin.volume().value())
+                        .setLastEpoch(origin.lastEpoch())));
     record.key().ifPresent(key -> view.getKeyBuilder().setText(key.text()).setCheck(key.check()));
     return view.setVolumeId(record.id().value())
         .setRevision(volume.revision())

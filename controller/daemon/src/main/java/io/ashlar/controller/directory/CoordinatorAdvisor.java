@@ -33,16 +33,15 @@ record CoordinatorAdvisor(NodeDirectory nodes) {
     }
     return membership
         .coordinator()
-        .map(
-            it ->
-                nodes
-                    .connectivity()
-                    .links()
-                    .advice(
-                        it.node(),
-                        replicas,
-                        node -> isDown(node) || hasHungDisk(membership, node),
-                        operationWaits))
+        .map(it ->
+            nodes
+                .connectivity()
+                .links()
+                .advice(
+                    it.node(),
+                    replicas,
+                    node -> isDown(node) || hasHungDisk(membership, node),
+                    operationWaits))
         .orElse(PeerAdvice.NONE);
   }
 

@@ -112,11 +112,10 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
             .setSizeBytes(sizeBytes)
             .setPool(member.pool())
             .setView(MembershipMapping.message(view));
-    source.ifPresent(
-        it ->
-            request
-                .setSource(MembershipMapping.message(it))
-                .setHydrationDelaySeconds(HYDRATION_DELAY_SECONDS));
+    source.ifPresent(it ->
+        request
+            .setSource(MembershipMapping.message(it))
+            .setHydrationDelaySeconds(HYDRATION_DELAY_SECONDS));
     call(member.node(), "creating a replica", stub -> stub.createReplica(request.build()));
   }
 
@@ -186,19 +185,17 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
     Map<VolumeId, List<Copy>> copies = new HashMap<>();
     reply
         .getReplicasList()
-        .forEach(
-            info ->
-                copies
-                    .computeIfAbsent(new VolumeId(info.getVolumeId()), _ -> new ArrayList<>())
-                    .add(ControlMapping.copy(node, info)));
+        .forEach(info ->
+            copies
+                .computeIfAbsent(new VolumeId(info.getVolumeId()), _ -> new ArrayList<>())
+                .add(ControlMapping.copy(node, info)));
     Map<VolumeId, Membership> coordinators = new HashMap<>();
     reply
         .getCoordinatorsList()
-        .forEach(
-            each ->
-                coordinators.put(
-                    new VolumeId(each.getVolumeId()),
-                    MembershipMapping.membership(each.getMembership())));
+        .forEach(each ->
+            coordinators.put(
+                new VolumeId(each.getVolumeId()),
+                MembershipMapping.membership(each.getMembership())));
     return new Testimony(copies, coordinators);
   }
 
@@ -444,14 +441,13 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
     return call(node, "asking for resyncs", stub -> stub.volumeStatus(request))
         .getResyncsList()
         .stream()
-        .map(
-            at ->
-                new Resync(
-                    at.getReplica(),
-                    at.getDoneBytes(),
-                    at.getLeftBytes(),
-                    at.getBytesPerSecond(),
-                    at.getSecondsLeft()))
+        .map(at ->
+            new Resync(
+                at.getReplica(),
+                at.getDoneBytes(),
+                at.getLeftBytes(),
+                at.getBytesPerSecond(),
+                at.getSecondsLeft()))
         .toList();
   }
 
@@ -460,14 +456,13 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
     NodeStatus status =
         nodes
             .find(node)
-            .orElseThrow(
-                () ->
-                    new AgentException(
-                        AgentException.Kind.UNREACHABLE,
-                        node,
-                        what,
-                        "the node has never registered",
-                        null));
+            .orElseThrow(() ->
+                new AgentException(
+                    AgentException.Kind.UNREACHABLE,
+                    node,
+                    what,
+                    "the node has never registered",
+                    null));
     ManagedChannel channel = channel(status);
     try {
       return rpc.apply(

@@ -80,19 +80,18 @@ public interface NodeAgents {
         0,
         false,
         listReplicas(node).stream()
-            .map(
-                it ->
-                    new ObservedReplica(
-                        it.volume(),
-                        it.incarnation(),
-                        it.promisedEpoch(),
-                        !it.whole(),
-                        !it.whole(),
-                        0,
-                        0,
-                        0,
-                        Corruption.NONE,
-                        it.needsSource()))
+            .map(it ->
+                new ObservedReplica(
+                    it.volume(),
+                    it.incarnation(),
+                    it.promisedEpoch(),
+                    !it.whole(),
+                    !it.whole(),
+                    0,
+                    0,
+                    0,
+                    Corruption.NONE,
+                    it.needsSource()))
             .toList());
   }
 

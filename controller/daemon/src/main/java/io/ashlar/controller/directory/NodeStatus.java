@@ -59,11 +59,10 @@ public record NodeStatus(
   /** Whether it has all of these topology segments, in which a long name may be shortened. */
   public boolean isIn(Map<String, String> segments) {
     return segments.entrySet().stream()
-        .allMatch(
-            it ->
-                label(it.getKey())
-                    .filter(own -> NodeLabel.of(own).equals(NodeLabel.of(it.getValue())))
-                    .isPresent());
+        .allMatch(it ->
+            label(it.getKey())
+                .filter(own -> NodeLabel.of(own).equals(NodeLabel.of(it.getValue())))
+                .isPresent());
   }
 
   /** Attaches volumes, but stores no replicas. */

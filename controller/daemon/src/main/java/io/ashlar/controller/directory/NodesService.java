@@ -114,10 +114,8 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     try {
       // First, or a second machine of this name would replace the node's feature level.
       Registrations.requireNameFree(node, nodes.find(node.id()));
-      features.ifPresent(
-          gate ->
-              gate.admit(
-                  node.id(), node.instance(), FeatureLevel.ofWire(request.getFeatureLevel())));
+      features.ifPresent(gate ->
+          gate.admit(node.id(), node.instance(), FeatureLevel.ofWire(request.getFeatureLevel())));
       nodes.register(node);
     } catch (RefusedException refused) {
       noteRefusal(request, Source.REGISTRATION, refused.getMessage());

@@ -22,25 +22,20 @@ public record RemoteDisks(NodeChannels channels, NodeId node) {
 
   /** Returns the disk unchanged if it is in use already, so that a retry never erases it. */
   public Disk add(AddDiskRequest request) {
-    return call(
-        stub ->
-            stub.list(ListDisksRequest.getDefaultInstance()).getDisksList().stream()
-                .filter(
-                    disk ->
-                        disk.getPath().equals(request.getPath())
-                            && disk.getState() == Disk.State.IN_USE)
-                .filter(
-                    disk ->
-                        request.getPool().isEmpty()
-                            || request.getPool().equals(DiskClass.orDefault(disk.getPool())))
-                .findFirst()
-                .orElseGet(() -> stub.add(request)));
+    return call(stub ->
+        stub.list(ListDisksRequest.getDefaultInstance()).getDisksList().stream()
+            .filter(disk ->
+                disk.getPath().equals(request.getPath()) && disk.getState() == Disk.State.IN_USE)
+            .filter(disk ->
+                request.getPool().isEmpty()
+                    || request.getPool().equals(DiskClass.orDefault(disk.getPool())))
+            .findFirst()
+            .orElseGet(() -> stub.add(request)));
   }
 
   public Disk drain(String id, boolean draining) {
-    return call(
-        stub ->
-            stub.drain(DrainDiskRequest.newBuilder().setDiskId(id).setCancel(!draining).build()));
+    return call(stub ->
+        stub.drain(DrainDiskRequest.newBuilder().setDiskId(id).setCancel(!draining).build()));
   }
 
   public void remove(String id) {
@@ -51,10 +46,9 @@ public record RemoteDisks(NodeChannels channels, NodeId node) {
     Channel channel =
         channels
             .to(node)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        RefusedException.Kind.UNREACHABLE, "node %s is unreachable", node));
+            .orElseThrow(() ->
+                new RefusedException(
+                    RefusedException.Kind.UNREACHABLE, "node %s is unreachable", node));
     try {
       return rpc.apply(DisksGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT));
     } catch (StatusRuntimeException failed) {

@@ -41,11 +41,10 @@ public final class ReportedFaults {
               .getDetail()
               .substring(0, Math.min(problem.getDetail().length(), DETAIL_LENGTH_MAX));
       kind(problem)
-          .ifPresent(
-              kind ->
-                  faults
-                      .computeIfAbsent(problem.getVolumeId(), _ -> new ArrayList<>())
-                      .add(new VolumeFault(kind, "node " + node + ": " + detail)));
+          .ifPresent(kind ->
+              faults
+                  .computeIfAbsent(problem.getVolumeId(), _ -> new ArrayList<>())
+                  .add(new VolumeFault(kind, "node " + node + ": " + detail)));
     }
     byNode.compute(node, (_, _) -> faults.isEmpty() ? null : faults);
   }
@@ -68,9 +67,8 @@ public final class ReportedFaults {
   /** The ids of the volumes that have a dead mount on a node. */
   public Set<String> deadMounts(NodeId node) {
     return byNode.getOrDefault(node, Map.of()).entrySet().stream()
-        .filter(
-            volume ->
-                volume.getValue().stream().anyMatch(it -> it.kind() == VolumeFault.Kind.DEAD_MOUNT))
+        .filter(volume ->
+            volume.getValue().stream().anyMatch(it -> it.kind() == VolumeFault.Kind.DEAD_MOUNT))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
@@ -83,15 +81,14 @@ public final class ReportedFaults {
       return List.of();
     }
     Map<VolumeFault.Kind, VolumeFault> found = new EnumMap<>(VolumeFault.Kind.class);
-    byNode.forEach(
-        (node, volumes) -> {
-          for (VolumeFault fault : volumes.getOrDefault(record.id().value(), List.of())) {
-            if (reachable.test(node)
-                && (fault.kind() != VolumeFault.Kind.DEAD_MOUNT || record.usedBy(node))) {
-              found.putIfAbsent(fault.kind(), fault);
-            }
-          }
-        });
+    byNode.forEach((node, volumes) -> {
+      for (VolumeFault fault : volumes.getOrDefault(record.id().value(), List.of())) {
+        if (reachable.test(node)
+            && (fault.kind() != VolumeFault.Kind.DEAD_MOUNT || record.usedBy(node))) {
+          found.putIfAbsent(fault.kind(), fault);
+        }
+      }
+    });
     return List.copyOf(found.values());
   }
 }

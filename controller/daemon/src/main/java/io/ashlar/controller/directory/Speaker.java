@@ -25,10 +25,9 @@ final class Speaker {
   static void requireIs(NodeId node) {
     PeerCheck.caller()
         .filter(caller -> !caller.equals(TlsNames.node(node.value())))
-        .ifPresent(
-            caller -> {
-              throw new RefusedException(
-                  Kind.FORBIDDEN, "%s speaks for node %s: it may not", caller, node);
-            });
+        .ifPresent(caller -> {
+          throw new RefusedException(
+              Kind.FORBIDDEN, "%s speaks for node %s: it may not", caller, node);
+        });
   }
 }

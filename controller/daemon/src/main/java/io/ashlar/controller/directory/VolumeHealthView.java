@@ -97,10 +97,9 @@ public record VolumeHealthView(NodeDirectory nodes) {
   public boolean survives(VolumeRecord record, NodeId lost) {
     return record.membership().members().stream()
         .filter(member -> member.inSync() && !member.node().equals(lost))
-        .anyMatch(
-            member ->
-                nodes.isHeard(member.node())
-                    && mayServe(member)
-                    && !nodes.dependencies().isStalled(member));
+        .anyMatch(member ->
+            nodes.isHeard(member.node())
+                && mayServe(member)
+                && !nodes.dependencies().isStalled(member));
   }
 }

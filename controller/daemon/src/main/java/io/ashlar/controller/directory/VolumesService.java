@@ -109,10 +109,9 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
       requireReported(record);
     }
     MembershipRules.refusal(caller, record.membership(), next)
-        .ifPresent(
-            reason -> {
-              throw new RefusedException(Kind.WRONG_STATE, "volume %s: %s", record.id(), reason);
-            });
+        .ifPresent(reason -> {
+          throw new RefusedException(Kind.WRONG_STATE, "volume %s: %s", record.id(), reason);
+        });
     long now = nodes.time().epochMillis();
     VolumeRecord changed = SnapshotChanges.recorded(record, next, now).withoutDrained();
     changed = EvictionTime.recorded(record.membership(), changed, now);
@@ -127,10 +126,8 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     long stateDirId =
         nodes
             .find(caller.node())
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.WRONG_STATE, "node %s has not registered", caller.node()))
+            .orElseThrow(() ->
+                new RefusedException(Kind.WRONG_STATE, "node %s has not registered", caller.node()))
             .record()
             .stateDirId();
     if (stateDirId != caller.stateDirId()) {
@@ -276,19 +273,17 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
         record
             .key()
             .filter(WrappedKey::needsClusterKey)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.WRONG_STATE, "volume %s does not use the cluster key", record.id()));
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.WRONG_STATE, "volume %s does not use the cluster key", record.id()));
     ClusterKey.Unwrapped unwrapped =
         clusterKey
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.NO_KEY,
-                        "volume %s needs the cluster key: start the controller with"
-                            + " --cluster-key-secret",
-                        record.id()))
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.NO_KEY,
+                    "volume %s needs the cluster key: start the controller with"
+                        + " --cluster-key-secret",
+                    record.id()))
             .unwrap(wrapped);
     // After a lost race, the next attachment rewraps it.
     unwrapped.rewrapped().ifPresent(key -> volumes.swap(found, record.withKey(key)));

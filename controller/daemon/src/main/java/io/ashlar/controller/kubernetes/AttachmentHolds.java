@@ -52,11 +52,10 @@ record AttachmentHolds(KubernetesClient client) {
     // A pod's status lags behind its mounts, so every pod that precedes the hold counts.
     ClaimPods users =
         ClaimPods.read(client, namespace, claim)
-            .where(
-                it ->
-                    ClaimPods.hasStarted(it)
-                        || it.isMarkedForDeletion()
-                        || justHeld.contains(it.getSpec().getNodeName()));
+            .where(it ->
+                ClaimPods.hasStarted(it)
+                    || it.isMarkedForDeletion()
+                    || justHeld.contains(it.getSpec().getNodeName()));
     users.delete(client);
     return new ClaimObjects.Held(users.names(), held);
   }

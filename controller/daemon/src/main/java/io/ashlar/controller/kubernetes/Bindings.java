@@ -35,14 +35,13 @@ final class Bindings implements AutoCloseable {
     return Optional.ofNullable(volume.getSpec().getCsi())
         .filter(csi -> claim != null && csi.getDriver().equals(DRIVER))
         .flatMap(csi -> volumeId(csi.getVolumeHandle()))
-        .map(
-            id ->
-                new Binding(
-                    volume.getMetadata().getName(),
-                    id,
-                    claim,
-                    Optional.ofNullable(volume.getSpec().getCsi().getNodeStageSecretRef()),
-                    "Retain".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())));
+        .map(id ->
+            new Binding(
+                volume.getMetadata().getName(),
+                id,
+                claim,
+                Optional.ofNullable(volume.getSpec().getCsi().getNodeStageSecretRef()),
+                "Retain".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())));
   }
 
   /** Empty for a handle that Ashlar cannot have issued. */
@@ -85,14 +84,12 @@ final class Bindings implements AutoCloseable {
     return Optional.ofNullable(
             client.persistentVolumeClaims().inNamespace(namespace).withName(claim).get())
         .map(it -> it.getSpec().getVolumeName())
-        .flatMap(
-            name ->
-                bindings
-                    .get(name)
-                    .or(
-                        () ->
-                            Optional.ofNullable(client.persistentVolumes().withName(name).get())
-                                .flatMap(Bindings::binding)))
+        .flatMap(name ->
+            bindings
+                .get(name)
+                .or(() ->
+                    Optional.ofNullable(client.persistentVolumes().withName(name).get())
+                        .flatMap(Bindings::binding)))
         .map(Binding::volume);
   }
 

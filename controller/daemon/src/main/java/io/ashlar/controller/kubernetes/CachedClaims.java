@@ -48,11 +48,10 @@ final class CachedClaims implements PodAdmission.Claims, AutoCloseable {
   public Optional<List<String>> replicaNodes(String namespace, String name) {
     return claims
         .get(namespace + "/" + name)
-        .flatMap(
-            claim ->
-                claim.volume().isPresent()
-                    ? claim.volume().flatMap(volumes::get).map(locations)
-                    : claim.storageClass().filter(this::isAshlarClass).map(_ -> List.of()));
+        .flatMap(claim ->
+            claim.volume().isPresent()
+                ? claim.volume().flatMap(volumes::get).map(locations)
+                : claim.storageClass().filter(this::isAshlarClass).map(_ -> List.of()));
   }
 
   @Override

@@ -65,9 +65,8 @@ record ClaimManifest(ClaimTemplate template) {
             .withOwnerReferences(old.getOwnerReferences())
             .withFinalizers(
                 old.getFinalizers().stream()
-                    .filter(
-                        it ->
-                            !it.contains("kubernetes.io/") && !it.startsWith("external-attacher/"))
+                    .filter(it ->
+                        !it.contains("kubernetes.io/") && !it.startsWith("external-attacher/"))
                     .toList())
             .build());
     return template.withPersistentVolume(JSON.asJson(kept));

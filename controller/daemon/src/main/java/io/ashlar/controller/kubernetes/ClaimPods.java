@@ -18,10 +18,9 @@ record ClaimPods(String claim, List<Pod> all) {
   ClaimPods {
     all =
         all.stream()
-            .filter(
-                it ->
-                    (it.getStatus() == null || !Pods.hasTerminated(it))
-                        && volume(it, claim).isPresent())
+            .filter(it ->
+                (it.getStatus() == null || !Pods.hasTerminated(it))
+                    && volume(it, claim).isPresent())
             .toList();
   }
 
@@ -55,10 +54,9 @@ record ClaimPods(String claim, List<Pod> all) {
     return pod.getStatus() != null
         && (!"Pending".equals(pod.getStatus().getPhase())
             || pod.getStatus().getConditions().stream()
-                .anyMatch(
-                    it ->
-                        it.getType().equals("PodReadyToStartContainers")
-                            && it.getStatus().equals("True"))
+                .anyMatch(it ->
+                    it.getType().equals("PodReadyToStartContainers")
+                        && it.getStatus().equals("True"))
             || pod.getStatus().getInitContainerStatuses().stream()
                 .anyMatch(it -> it.getContainerID() != null));
   }
@@ -108,13 +106,8 @@ record ClaimPods(String claim, List<Pod> all) {
     all.stream()
         .filter(it -> !it.isMarkedForDeletion())
         .map(Pod::getMetadata)
-        .forEach(
-            it ->
-                KubernetesWorkloads.delete(
-                    client,
-                    it.getNamespace(),
-                    it.getName(),
-                    it.getUid(),
-                    new DeleteOptionsBuilder()));
+        .forEach(it ->
+            KubernetesWorkloads.delete(
+                client, it.getNamespace(), it.getName(), it.getUid(), new DeleteOptionsBuilder()));
   }
 }

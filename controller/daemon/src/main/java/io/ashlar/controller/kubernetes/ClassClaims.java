@@ -56,15 +56,14 @@ record ClassClaims(String ownNamespace, ClaimClass.Request request) {
     return rules.stream()
         .flatMap(rule -> ours.stream().filter(rule))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    Kind.INVALID,
-                    "%sname one of Ashlar's storage classes: %s",
-                    request.storageClass().isEmpty()
-                        ? ""
-                        : "create the class '%s', or ".formatted(request.storageClass()),
-                    ours.stream().map(ClassClaims::name).toList()));
+        .orElseThrow(() ->
+            new RefusedException(
+                Kind.INVALID,
+                "%sname one of Ashlar's storage classes: %s",
+                request.storageClass().isEmpty()
+                    ? ""
+                    : "create the class '%s', or ".formatted(request.storageClass()),
+                ours.stream().map(ClassClaims::name).toList()));
   }
 
   private static String name(StorageClass storageClass) {
@@ -95,15 +94,13 @@ record ClassClaims(String ownNamespace, ClaimClass.Request request) {
   private Optional<String> secret(StorageClass chosen, String use) {
     Map<String, String> parameters = chosen.getParameters();
     return Stream.of(RESERVED + use + "secret-", RESERVED + "secret-")
-        .filter(
-            key ->
-                parameters.containsKey(key + "name") && parameters.containsKey(key + "namespace"))
+        .filter(key ->
+            parameters.containsKey(key + "name") && parameters.containsKey(key + "namespace"))
         .findFirst()
-        .map(
-            key ->
-                resolved(parameters.get(key + "namespace"))
-                    + "/"
-                    + resolved(parameters.get(key + "name")));
+        .map(key ->
+            resolved(parameters.get(key + "namespace"))
+                + "/"
+                + resolved(parameters.get(key + "name")));
   }
 
   private String resolved(String template) {

@@ -41,10 +41,8 @@ final class GuardObjects {
     return taints.stream()
         .filter(key -> !key.startsWith("karpenter.sh/"))
         .filter(key -> !key.equals(KubernetesMachines.QUARANTINE_TAINT))
-        .filter(
-            key ->
-                !key.startsWith("node.kubernetes.io/")
-                    || key.equals(KubernetesMachines.CORDON_TAINT))
+        .filter(key ->
+            !key.startsWith("node.kubernetes.io/") || key.equals(KubernetesMachines.CORDON_TAINT))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -92,13 +90,12 @@ final class GuardObjects {
 
   static List<Toleration> tolerations(Set<String> keys) {
     return keys.stream()
-        .map(
-            key ->
-                new TolerationBuilder()
-                    .withKey(key)
-                    .withOperator("Exists")
-                    .withEffect("NoSchedule")
-                    .build())
+        .map(key ->
+            new TolerationBuilder()
+                .withKey(key)
+                .withOperator("Exists")
+                .withEffect("NoSchedule")
+                .build())
         .toList();
   }
 

@@ -58,12 +58,11 @@ public final class KubernetesAuthenticator implements Authenticator {
   public Optional<Caller> authenticate(String token) {
     String hash = Sha256.hex(token);
     return Optional.ofNullable(byTokenHash.getIfPresent(hash))
-        .or(
-            () -> {
-              Optional<Caller> caller = throttled(() -> user(token).map(this::authorize));
-              caller.ifPresent(it -> byTokenHash.put(hash, it));
-              return caller;
-            });
+        .or(() -> {
+          Optional<Caller> caller = throttled(() -> user(token).map(this::authorize));
+          caller.ifPresent(it -> byTokenHash.put(hash, it));
+          return caller;
+        });
   }
 
   @Override
@@ -98,14 +97,13 @@ public final class KubernetesAuthenticator implements Authenticator {
         .filter(it -> Instant.parse(it.getMetadata().getCreationTimestamp()).isAfter(oldest))
         .map(CertificateSigningRequest::getSpec)
         .filter(spec -> spec.getSignerName().equals(SIGNER))
-        .map(
-            spec ->
-                new UserInfoBuilder()
-                    .withUsername(spec.getUsername())
-                    .withUid(spec.getUid())
-                    .withGroups(spec.getGroups())
-                    .withExtra(spec.getExtra())
-                    .build());
+        .map(spec ->
+            new UserInfoBuilder()
+                .withUsername(spec.getUsername())
+                .withUid(spec.getUid())
+                .withGroups(spec.getGroups())
+                .withExtra(spec.getExtra())
+                .build());
   }
 
   /** No audience means the API server's own. */

@@ -36,10 +36,9 @@ record KubernetesBackupEnvironment(
     try {
       return Optional.ofNullable(client.secrets().inNamespace(ownNamespace).withName(name).get())
           .map(NamedSecrets::entries)
-          .orElseThrow(
-              () ->
-                  new RefusedException(
-                      Kind.WRONG_STATE, "Secret %s/%s does not exist", ownNamespace, name));
+          .orElseThrow(() ->
+              new RefusedException(
+                  Kind.WRONG_STATE, "Secret %s/%s does not exist", ownNamespace, name));
     } catch (KubernetesClientException failed) {
       throw failed.getCode() == 403
           ? new RefusedException(
@@ -69,11 +68,10 @@ record KubernetesBackupEnvironment(
       return (selector.isBlank() ? claims : claims.withLabelSelector(selector))
           .list().getItems().stream()
               .filter(it -> it.getSpec().getVolumeName() != null)
-              .flatMap(
-                  it ->
-                      bindings
-                          .boundTo(it.getSpec().getVolumeName(), it.getMetadata().getUid())
-                          .stream())
+              .flatMap(it ->
+                  bindings
+                      .boundTo(it.getSpec().getVolumeName(), it.getMetadata().getUid())
+                      .stream())
               .toList();
     } catch (KubernetesClientException failed) {
       throw new RefusedException(
@@ -94,11 +92,10 @@ record KubernetesBackupEnvironment(
           .getItems()
           .stream()
           .filter(pod -> !Pods.hasTerminated(pod))
-          .map(
-              pod ->
-                  pod.getSpec().getVolumes().stream()
-                      .flatMap(it -> Pods.claimName(pod, it).stream())
-                      .toList())
+          .map(pod ->
+              pod.getSpec().getVolumes().stream()
+                  .flatMap(it -> Pods.claimName(pod, it).stream())
+                  .toList())
           .toList();
     } catch (KubernetesClientException failed) {
       throw new RefusedException(Kind.UNREACHABLE, "cannot list pods: %s", failed.getMessage());

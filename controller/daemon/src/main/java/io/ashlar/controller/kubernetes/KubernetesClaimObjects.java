@@ -64,13 +64,12 @@ final class KubernetesClaimObjects implements ClaimObjects {
     return claims
         .metadataOf(claim)
         .map(seen -> ClaimManifest.templateOf(volume, seen).withOriginal(original))
-        .orElseGet(
-            () ->
-                ClaimManifest.templateOf(
-                        volume,
-                        new KubernetesClaims.Metadata(
-                            recorded.map(ClaimState::labels).orElse(Map.of()), Map.of()))
-                    .replacing(original));
+        .orElseGet(() ->
+            ClaimManifest.templateOf(
+                    volume,
+                    new KubernetesClaims.Metadata(
+                        recorded.map(ClaimState::labels).orElse(Map.of()), Map.of()))
+                .replacing(original));
   }
 
   /** Empty unless it names a claim. */
@@ -114,20 +113,19 @@ final class KubernetesClaimObjects implements ClaimObjects {
   @Override
   public void requireBindable(ClaimTemplate claim, String volumeName, long sizeBytes) {
     String name = call(() -> freeName(volumeName));
-    run(
-        () -> {
-          Optional.ofNullable(client.persistentVolumes().withName(name).get())
-              .ifPresent(it -> requireReserved(it, claim));
-          if (!claimExists(claim, name)) {
-            requireNamespace(claim.namespace());
-            client
-                .persistentVolumeClaims()
-                .inNamespace(claim.namespace())
-                .resource(new ClaimManifest(claim).claim(name, sizeBytes))
-                .dryRun()
-                .create();
-          }
-        });
+    run(() -> {
+      Optional.ofNullable(client.persistentVolumes().withName(name).get())
+          .ifPresent(it -> requireReserved(it, claim));
+      if (!claimExists(claim, name)) {
+        requireNamespace(claim.namespace());
+        client
+            .persistentVolumeClaims()
+            .inNamespace(claim.namespace())
+            .resource(new ClaimManifest(claim).claim(name, sizeBytes))
+            .dryRun()
+            .create();
+      }
+    });
   }
 
   @Override
@@ -192,10 +190,9 @@ final class KubernetesClaimObjects implements ClaimObjects {
     try {
       return Optional.ofNullable(client.namespaces().withName(name).get())
           .map(Namespace::getMetadata)
-          .map(
-              it ->
-                  new NamespaceIdentity(
-                      it.getUid(), Instant.parse(it.getCreationTimestamp()).toEpochMilli()));
+          .map(it ->
+              new NamespaceIdentity(
+                  it.getUid(), Instant.parse(it.getCreationTimestamp()).toEpochMilli()));
     } catch (KubernetesClientException failed) {
       throw new RefusedException(
           Kind.UNREACHABLE, "cannot read namespace %s: %s", name, failed.getMessage());
@@ -225,29 +222,25 @@ final class KubernetesClaimObjects implements ClaimObjects {
     ClaimManifest manifest = new ClaimManifest(claim);
     String name = call(() -> freeName(volume.spec().name()));
     long sizeBytes = volume.spec().sizeBytes();
-    run(
-        () -> {
-          PersistentVolume existing = client.persistentVolumes().withName(name).get();
-          if (existing == null) {
-            // If the quota then refused the claim, a smaller claim could take the PersistentVolume.
-            requireBindable(
-                claim, volume.spec().name(), volume.spec().requestedBytes().orElse(sizeBytes));
-            client
-                .persistentVolumes()
-                .resource(manifest.volume(name, volume.id(), sizeBytes))
-                .create();
-          } else if (!isOf(existing, volume.id())) {
-            throw new RefusedException(
-                Kind.WRONG_STATE, "PersistentVolume %s belongs to another volume", name);
-          }
-          if (!claimExists(claim, name)) {
-            client
-                .persistentVolumeClaims()
-                .inNamespace(claim.namespace())
-                .resource(manifest.claim(name, volume.spec().requestedBytes().orElse(sizeBytes)))
-                .create();
-          }
-        });
+    run(() -> {
+      PersistentVolume existing = client.persistentVolumes().withName(name).get();
+      if (existing == null) {
+        // If the quota then refused the claim, a smaller claim could take the PersistentVolume.
+        requireBindable(
+            claim, volume.spec().name(), volume.spec().requestedBytes().orElse(sizeBytes));
+        client.persistentVolumes().resource(manifest.volume(name, volume.id(), sizeBytes)).create();
+      } else if (!isOf(existing, volume.id())) {
+        throw new RefusedException(
+            Kind.WRONG_STATE, "PersistentVolume %s belongs to another volume", name);
+      }
+      if (!claimExists(claim, name)) {
+        client
+            .persistentVolumeClaims()
+            .inNamespace(claim.namespace())
+            .resource(manifest.claim(name, volume.spec().requestedBytes().orElse(sizeBytes)))
+            .create();
+      }
+    });
   }
 
   @Override
@@ -256,16 +249,14 @@ final class KubernetesClaimObjects implements ClaimObjects {
         call(() -> persistentVolume(volume).flatMap(this::claimOf))
             .filter(it -> it.getDeletionTimestamp() == null)
             .filter(it -> test.test(it.getAnnotations(), Instant.parse(it.getCreationTimestamp())));
-    claim.ifPresent(
-        it ->
-            run(
-                () ->
-                    client
-                        .persistentVolumeClaims()
-                        .inNamespace(it.getNamespace())
-                        .withName(it.getName())
-                        .lockResourceVersion(it.getResourceVersion())
-                        .delete()));
+    claim.ifPresent(it ->
+        run(() ->
+            client
+                .persistentVolumeClaims()
+                .inNamespace(it.getNamespace())
+                .withName(it.getName())
+                .lockResourceVersion(it.getResourceVersion())
+                .delete()));
     return claim.isPresent();
   }
 
@@ -303,20 +294,17 @@ final class KubernetesClaimObjects implements ClaimObjects {
 
   @Override
   public Held hold(VolumeRecord volume) {
-    return call(
-        () ->
-            claimOf(volume)
-                .map(
-                    it -> new AttachmentHolds(client).hold(volume, it.getNamespace(), it.getName()))
-                .orElse(Held.NONE));
+    return call(() ->
+        claimOf(volume)
+            .map(it -> new AttachmentHolds(client).hold(volume, it.getNamespace(), it.getName()))
+            .orElse(Held.NONE));
   }
 
   @Override
   public Optional<String> release(VolumeRecord volume) {
-    return call(
-        () ->
-            new AttachmentHolds(client)
-                .release(volume, () -> podsOf(volume).map(ClaimPods::nodes).orElse(Set.of())));
+    return call(() ->
+        new AttachmentHolds(client)
+            .release(volume, () -> podsOf(volume).map(ClaimPods::nodes).orElse(Set.of())));
   }
 
   @Override
@@ -326,73 +314,64 @@ final class KubernetesClaimObjects implements ClaimObjects {
 
   @Override
   public void start(ScaledWorkload workload) {
-    run(
-        () ->
-            new WorkloadScaler(client)
-                .scale(workload, workload.stoppedReplicas(), workload.replicas()));
+    run(() ->
+        new WorkloadScaler(client)
+            .scale(workload, workload.stoppedReplicas(), workload.replicas()));
   }
 
   @Override
   public void stop(ScaledWorkload workload) {
-    run(
-        () ->
-            new WorkloadScaler(client)
-                .scale(workload, workload.replicas(), workload.stoppedReplicas()));
+    run(() ->
+        new WorkloadScaler(client)
+            .scale(workload, workload.replicas(), workload.stoppedReplicas()));
   }
 
   @Override
   public List<ScaledWorkload> workloadsToStop(VolumeRecord volume) {
-    return call(
-        () ->
-            volume
-                .key()
-                .filter(it -> !it.needsClusterKey() && !volume.shared())
-                .flatMap(_ -> persistentVolume(volume))
-                .map(it -> it.getSpec().getCsi())
-                .filter(
-                    it ->
-                        it.getNodeStageSecretRef() != null && it.getNodePublishSecretRef() == null)
-                .flatMap(_ -> podsOf(volume))
-                .map(new WorkloadScaler(client)::deploymentsOf)
-                .orElse(List.of()));
+    return call(() ->
+        volume
+            .key()
+            .filter(it -> !it.needsClusterKey() && !volume.shared())
+            .flatMap(_ -> persistentVolume(volume))
+            .map(it -> it.getSpec().getCsi())
+            .filter(
+                it -> it.getNodeStageSecretRef() != null && it.getNodePublishSecretRef() == null)
+            .flatMap(_ -> podsOf(volume))
+            .map(new WorkloadScaler(client)::deploymentsOf)
+            .orElse(List.of()));
   }
 
   @Override
   public Optional<VolumeId> volumeOf(String namespace, String claim) {
-    return call(
-        () ->
-            Optional.ofNullable(
-                    client.persistentVolumeClaims().inNamespace(namespace).withName(claim).get())
-                .flatMap(this::volumeOf));
+    return call(() ->
+        Optional.ofNullable(
+                client.persistentVolumeClaims().inNamespace(namespace).withName(claim).get())
+            .flatMap(this::volumeOf));
   }
 
   /** Any claim can name any PersistentVolume; only the reverse reference proves the binding. */
   private Optional<VolumeId> volumeOf(PersistentVolumeClaim claim) {
     return Optional.ofNullable(claim.getSpec().getVolumeName())
         .map(it -> client.persistentVolumes().withName(it).get())
-        .filter(
-            it ->
-                it.getSpec().getClaimRef() != null
-                    && claim.getMetadata().getUid().equals(it.getSpec().getClaimRef().getUid()))
+        .filter(it ->
+            it.getSpec().getClaimRef() != null
+                && claim.getMetadata().getUid().equals(it.getSpec().getClaimRef().getUid()))
         .flatMap(KubernetesClaimObjects::volumeIn);
   }
 
   @Override
   public Optional<Replacement.Binding> bindingOf(VolumeRecord volume) {
-    return call(
-        () ->
-            persistentVolume(volume)
-                .flatMap(
-                    object ->
-                        claimOf(object)
-                            .filter(it -> it.getDeletionTimestamp() == null)
-                            .map(
-                                it ->
-                                    new Replacement.Binding(
-                                        new ClaimManifest(templateOf(object, volume.spec().claim()))
-                                            .withMetadataOf(object),
-                                        it.getUid(),
-                                        object.getMetadata().getName()))));
+    return call(() ->
+        persistentVolume(volume)
+            .flatMap(object ->
+                claimOf(object)
+                    .filter(it -> it.getDeletionTimestamp() == null)
+                    .map(it ->
+                        new Replacement.Binding(
+                            new ClaimManifest(templateOf(object, volume.spec().claim()))
+                                .withMetadataOf(object),
+                            it.getUid(),
+                            object.getMetadata().getName()))));
   }
 
   @Override
@@ -407,22 +386,20 @@ final class KubernetesClaimObjects implements ClaimObjects {
 
   @Override
   public List<Migration> migrations() {
-    return call(
-            () ->
-                client
-                    .configMaps()
-                    .inNamespace(ownNamespace)
-                    .withLabel("app.kubernetes.io/component", "migration")
-                    .list())
+    return call(() ->
+            client
+                .configMaps()
+                .inNamespace(ownNamespace)
+                .withLabel("app.kubernetes.io/component", "migration")
+                .list())
         .getItems()
         .stream()
         .filter(it -> it.getData().keySet().containsAll(List.of("claim", "phase")))
-        .map(
-            it ->
-                new Migration(
-                    it.getData().get("claim"),
-                    it.getData().get("phase").toLowerCase(Locale.ROOT),
-                    Instant.parse(it.getMetadata().getCreationTimestamp()).toEpochMilli()))
+        .map(it ->
+            new Migration(
+                it.getData().get("claim"),
+                it.getData().get("phase").toLowerCase(Locale.ROOT),
+                Instant.parse(it.getMetadata().getCreationTimestamp()).toEpochMilli()))
         .toList();
   }
 
@@ -449,11 +426,10 @@ final class KubernetesClaimObjects implements ClaimObjects {
 
   private static void run(Runnable requests) {
     var _ =
-        call(
-            () -> {
-              requests.run();
-              return true;
-            });
+        call(() -> {
+          requests.run();
+          return true;
+        });
   }
 
   private static <T> T call(Supplier<T> requests) {

@@ -83,15 +83,14 @@ final class KubernetesClaims implements Claims, AutoCloseable {
             meta.getAnnotations().get("volume.kubernetes.io/storage-provisioner"));
     return Optional.ofNullable(claim.getSpec().getVolumeName())
         .or(() -> ours ? Optional.of(UNBOUND) : Optional.empty())
-        .map(
-            volume ->
-                new Entry(
-                    volume,
-                    meta.getUid(),
-                    Instant.parse(meta.getCreationTimestamp()),
-                    ClaimStates.of(claim),
-                    Metadata.of(meta),
-                    claim.isMarkedForDeletion()));
+        .map(volume ->
+            new Entry(
+                volume,
+                meta.getUid(),
+                Instant.parse(meta.getCreationTimestamp()),
+                ClaimStates.of(claim),
+                Metadata.of(meta),
+                claim.isMarkedForDeletion()));
   }
 
   /** From the cache; also for an hour after this controller has seen the claim deleted. */

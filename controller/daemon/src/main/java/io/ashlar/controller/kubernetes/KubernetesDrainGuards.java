@@ -133,18 +133,17 @@ final class KubernetesDrainGuards implements DrainGuards, AutoCloseable {
     PodSpec pod = deployment.getSpec().getTemplate().getSpec();
     int ready = Objects.requireNonNullElse(deployment.getStatus().getReadyReplicas(), 0);
     return Optional.ofNullable(annotations.get(GuardObjects.NODE))
-        .map(
-            node ->
-                new Guard(
-                    new NodeId(node),
-                    deployment.getMetadata().getUid(),
-                    annotations.getOrDefault(GuardObjects.TEMPLATE_VERSION, ""),
-                    deployment.getSpec().getReplicas() > 0,
-                    ready > 0,
-                    pod.getTolerations().stream()
-                        .map(it -> Objects.requireNonNullElse(it.getKey(), ""))
-                        .collect(Collectors.toSet()),
-                    instant(annotations.getOrDefault(EVICTED_AT, ""))));
+        .map(node ->
+            new Guard(
+                new NodeId(node),
+                deployment.getMetadata().getUid(),
+                annotations.getOrDefault(GuardObjects.TEMPLATE_VERSION, ""),
+                deployment.getSpec().getReplicas() > 0,
+                ready > 0,
+                pod.getTolerations().stream()
+                    .map(it -> Objects.requireNonNullElse(it.getKey(), ""))
+                    .collect(Collectors.toSet()),
+                instant(annotations.getOrDefault(EVICTED_AT, ""))));
   }
 
   private static Instant instant(String text) {
@@ -181,11 +180,10 @@ final class KubernetesDrainGuards implements DrainGuards, AutoCloseable {
         templates
             .all()
             .findAny()
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "PodTemplate %s/%s is missing, so drains are not protected: run helm upgrade"
-                            .formatted(namespace, templateName)));
+            .orElseThrow(() ->
+                new IllegalStateException(
+                    "PodTemplate %s/%s is missing, so drains are not protected: run helm upgrade"
+                        .formatted(namespace, templateName)));
     Optional<Guard> guard = find(node);
     if (guard.filter(it -> isCurrent(it, template, mayReplace)).isEmpty()) {
       Set<String> tolerated = GuardObjects.tolerable(taints.apply(node));
@@ -264,13 +262,12 @@ final class KubernetesDrainGuards implements DrainGuards, AutoCloseable {
   public Optional<Set<NodeId>> evictions() {
     return webhook()
         .filter(_ -> probe.isReachable())
-        .map(
-            _ ->
-                guards
-                    .all()
-                    .filter(it -> it.wasEvictedWithin(EVICTION_TTL))
-                    .map(Guard::node)
-                    .collect(Collectors.toSet()));
+        .map(_ ->
+            guards
+                .all()
+                .filter(it -> it.wasEvictedWithin(EVICTION_TTL))
+                .map(Guard::node)
+                .collect(Collectors.toSet()));
   }
 
   /** The name of the ValidatingWebhookConfiguration that reports evictions, if there is one. */

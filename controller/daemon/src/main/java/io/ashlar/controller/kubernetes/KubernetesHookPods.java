@@ -59,10 +59,9 @@ final class KubernetesHookPods implements HookPods {
             ? withHooks(call(client.pods().inNamespace(namespace)::list))
             : skipped.asMap().computeIfAbsent(namespace, this::listSkipped);
     return pods.stream()
-        .filter(
-            pod ->
-                pod.getSpec().getVolumes().stream()
-                    .anyMatch(it -> Pods.claimName(pod, it).equals(Optional.of(claim))))
+        .filter(pod ->
+            pod.getSpec().getVolumes().stream()
+                .anyMatch(it -> Pods.claimName(pod, it).equals(Optional.of(claim))))
         .map(pod -> describe(pod, permitted))
         .toList();
   }
@@ -82,11 +81,9 @@ final class KubernetesHookPods implements HookPods {
 
   private static List<Pod> withHooks(PodList pods) {
     return pods.getItems().stream()
-        .filter(
-            pod ->
-                isRunning(pod)
-                    && Stream.of(PRE, POST)
-                        .anyMatch(pod.getMetadata().getAnnotations()::containsKey))
+        .filter(pod ->
+            isRunning(pod)
+                && Stream.of(PRE, POST).anyMatch(pod.getMetadata().getAnnotations()::containsKey))
         .toList();
   }
 
@@ -194,11 +191,9 @@ final class KubernetesHookPods implements HookPods {
 
   private void patch(HookPod pod, PatchType type, Object patch) {
     var _ =
-        call(
-            () ->
-                resource(pod)
-                    .patch(
-                        PatchContext.of(type), client.getKubernetesSerialization().asJson(patch)));
+        call(() ->
+            resource(pod)
+                .patch(PatchContext.of(type), client.getKubernetesSerialization().asJson(patch)));
   }
 
   /** The output is dropped: it may hold secrets, and a failure is stored in the backup. */
@@ -208,14 +203,13 @@ final class KubernetesHookPods implements HookPods {
       return Optional.of("did not run: the pod has stopped");
     }
     try (ExecWatch running =
-        call(
-            () ->
-                resource(pod)
-                    .inContainer(pod.container())
-                    .writingOutput(OutputStream.nullOutputStream())
-                    .writingError(OutputStream.nullOutputStream())
-                    .withReadyWaitTimeout(0)
-                    .exec(command.toArray(String[]::new)))) {
+        call(() ->
+            resource(pod)
+                .inContainer(pod.container())
+                .writingOutput(OutputStream.nullOutputStream())
+                .writingError(OutputStream.nullOutputStream())
+                .withReadyWaitTimeout(0)
+                .exec(command.toArray(String[]::new)))) {
       Integer code = running.exitCode().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       if (code == null || code < 0) {
         throw new RefusedException(

@@ -139,12 +139,10 @@ final class KubernetesMachines implements Machines, AutoCloseable {
     return Optional.ofNullable(
             client.leases().inNamespace("kube-node-lease").withName(node.value()).get())
         .map(Lease::getSpec)
-        .map(
-            spec ->
-                new NodeLease(
-                    String.valueOf(spec.getRenewTime()),
-                    Duration.ofSeconds(
-                        Objects.requireNonNullElse(spec.getLeaseDurationSeconds(), 0))));
+        .map(spec ->
+            new NodeLease(
+                String.valueOf(spec.getRenewTime()),
+                Duration.ofSeconds(Objects.requireNonNullElse(spec.getLeaseDurationSeconds(), 0))));
   }
 
   @Override

@@ -95,11 +95,9 @@ final class KubernetesWorkloads implements Workloads, AutoCloseable {
         .list()
         .getItems()
         .stream()
-        .flatMap(
-            pod ->
-                Pods.workload(
-                    pod, claim -> bindings.volumeOf(pod.getMetadata().getNamespace(), claim))
-                    .stream())
+        .flatMap(pod ->
+            Pods.workload(pod, claim -> bindings.volumeOf(pod.getMetadata().getNamespace(), claim))
+                .stream())
         .toList();
   }
 

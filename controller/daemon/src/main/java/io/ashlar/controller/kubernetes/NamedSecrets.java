@@ -46,10 +46,8 @@ public final class NamedSecrets {
   private static Stream<SecretReference> ofClass(Map<String, String> parameters) {
     return Stream.of("", "provisioner-", "node-stage-")
         .map(use -> "csi.storage.k8s.io/" + use + "secret-")
-        .map(
-            key ->
-                new SecretReference(
-                    parameters.get(key + "name"), parameters.get(key + "namespace")))
+        .map(key ->
+            new SecretReference(parameters.get(key + "name"), parameters.get(key + "namespace")))
         .filter(it -> isLiteral(it.getName()) && isLiteral(it.getNamespace()));
   }
 
@@ -78,10 +76,9 @@ public final class NamedSecrets {
     if (secret != null && secret.getData() != null) {
       secret
           .getData()
-          .forEach(
-              (key, value) ->
-                  entries.put(
-                      key, new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8)));
+          .forEach((key, value) ->
+              entries.put(
+                  key, new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8)));
     }
     return entries;
   }

@@ -20,10 +20,9 @@ record PodOwners(BiFunction<String, String, Optional<Job>> jobs) {
       Set.of("ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet", "Job");
 
   static PodOwners in(KubernetesClient client) {
-    return new PodOwners(
-        (namespace, name) ->
-            Optional.ofNullable(
-                client.batch().v1().jobs().inNamespace(namespace).withName(name).get()));
+    return new PodOwners((namespace, name) ->
+        Optional.ofNullable(
+            client.batch().v1().jobs().inNamespace(namespace).withName(name).get()));
   }
 
   static Optional<OwnerReference> of(Pod pod) {
@@ -86,9 +85,8 @@ record PodOwners(BiFunction<String, String, Optional<Job>> jobs) {
   static Optional<String> note(Pod pod) {
     return of(pod)
         .filter(it -> !KNOWN.contains(it.getKind()))
-        .map(
-            it ->
-                "Pod %s returns only if %s %s creates it again."
-                    .formatted(pod.getMetadata().getName(), it.getKind(), it.getName()));
+        .map(it ->
+            "Pod %s returns only if %s %s creates it again."
+                .formatted(pod.getMetadata().getName(), it.getKind(), it.getName()));
   }
 }

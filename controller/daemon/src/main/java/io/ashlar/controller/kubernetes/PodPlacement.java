@@ -90,11 +90,10 @@ public final class PodPlacement implements AutoCloseable {
         it -> it.getWebhooks().getFirst().getClientConfig());
     guards
         .flatMap(KubernetesDrainGuards::webhook)
-        .ifPresent(
-            name ->
-                publishAuthority(
-                    admission.validatingWebhookConfigurations().withName(name),
-                    it -> it.getWebhooks().getFirst().getClientConfig()));
+        .ifPresent(name ->
+            publishAuthority(
+                admission.validatingWebhookConfigurations().withName(name),
+                it -> it.getWebhooks().getFirst().getClientConfig()));
   }
 
   private <R> void publishAuthority(

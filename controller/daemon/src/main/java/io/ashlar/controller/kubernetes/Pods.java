@@ -46,10 +46,9 @@ final class Pods {
     ObjectMeta meta = pod.getMetadata();
     boolean replaceable =
         meta.getOwnerReferences().stream()
-            .anyMatch(
-                owner ->
-                    Boolean.TRUE.equals(owner.getController())
-                        && !NODE_BOUND_OWNERS.contains(owner.getKind()));
+            .anyMatch(owner ->
+                Boolean.TRUE.equals(owner.getController())
+                    && !NODE_BOUND_OWNERS.contains(owner.getKind()));
     return ours.isEmpty()
         ? Optional.empty()
         : Optional.of(

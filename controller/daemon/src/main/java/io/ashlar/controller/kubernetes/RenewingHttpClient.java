@@ -57,15 +57,14 @@ final class RenewingHttpClient extends HttpClient {
     long startNanos = System.nanoTime();
     CompletableFuture<HttpResponse<T>> response = used.client.sendAsync(request, body, pushes);
     var _ =
-        response.whenComplete(
-            (_, failure) -> {
-              boolean waited = System.nanoTime() - startNanos >= silence.toNanos();
-              if (failure == null) {
-                used.responses.incrementAndGet();
-              } else if (waited && used.responses.get() == responsesBefore) {
-                renew(used); // a server that responds to other requests is only slow
-              }
-            });
+        response.whenComplete((_, failure) -> {
+          boolean waited = System.nanoTime() - startNanos >= silence.toNanos();
+          if (failure == null) {
+            used.responses.incrementAndGet();
+          } else if (waited && used.responses.get() == responsesBefore) {
+            renew(used); // a server that responds to other requests is only slow
+          }
+        });
     return response;
   }
 

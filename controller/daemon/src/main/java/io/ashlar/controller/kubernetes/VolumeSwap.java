@@ -139,13 +139,12 @@ record VolumeSwap(KubernetesClient client, Replacement replacement) {
     List<VolumeAttachment> old =
         attachments.list().getItems().stream()
             .filter(it -> volumeName.equals(it.getSpec().getSource().getPersistentVolumeName()))
-            .filter(
-                it ->
-                    it.getMetadata()
-                        .getName()
-                        .equals(
-                            KubernetesWorkloads.attachmentName(
-                                replacement.displaced(), new NodeId(it.getSpec().getNodeName()))))
+            .filter(it ->
+                it.getMetadata()
+                    .getName()
+                    .equals(
+                        KubernetesWorkloads.attachmentName(
+                            replacement.displaced(), new NodeId(it.getSpec().getNodeName()))))
             .toList();
     for (VolumeAttachment attachment : old) {
       attachments.resource(attachment).delete();

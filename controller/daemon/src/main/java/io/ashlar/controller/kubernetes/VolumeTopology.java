@@ -48,20 +48,18 @@ record VolumeTopology(List<NodeSelectorTerm> terms, boolean portable) {
     return term.getMatchFields().isEmpty()
         && term.getMatchExpressions().stream()
             .map(NodeSelectorRequirement::getKey)
-            .allMatch(
-                it ->
-                    it.endsWith("/zone")
-                        || it.endsWith("/region")
-                        || it.startsWith("disk-type.gke.io/"));
+            .allMatch(it ->
+                it.endsWith("/zone")
+                    || it.endsWith("/region")
+                    || it.startsWith("disk-type.gke.io/"));
   }
 
   boolean suits(NodeId node, Map<String, String> labels) {
     return terms.isEmpty()
         || terms.stream()
-            .anyMatch(
-                term ->
-                    matchAll(term.getMatchExpressions(), labels)
-                        && matchAll(term.getMatchFields(), Map.of("metadata.name", node.value())));
+            .anyMatch(term ->
+                matchAll(term.getMatchExpressions(), labels)
+                    && matchAll(term.getMatchFields(), Map.of("metadata.name", node.value())));
   }
 
   private static boolean matchAll(List<NodeSelectorRequirement> all, Map<String, String> values) {

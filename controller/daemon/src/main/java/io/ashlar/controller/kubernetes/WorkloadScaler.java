@@ -19,15 +19,14 @@ record WorkloadScaler(KubernetesClient client) {
     return pods.all().stream()
         .flatMap(pod -> owner(pod, "ReplicaSet").stream())
         .map(set -> owner(set, "Deployment").orElse(set))
-        .map(
-            it ->
-                new ScaledWorkload(
-                    it.getMetadata().getNamespace(),
-                    it.getKind().toLowerCase(Locale.ROOT) + "/" + it.getMetadata().getName(),
-                    it instanceof Deployment deployment
-                        ? deployment.getSpec().getReplicas()
-                        : ((ReplicaSet) it).getSpec().getReplicas(),
-                    0))
+        .map(it ->
+            new ScaledWorkload(
+                it.getMetadata().getNamespace(),
+                it.getKind().toLowerCase(Locale.ROOT) + "/" + it.getMetadata().getName(),
+                it instanceof Deployment deployment
+                    ? deployment.getSpec().getReplicas()
+                    : ((ReplicaSet) it).getSpec().getReplicas(),
+                0))
         .filter(it -> it.replicas() > 0)
         .distinct()
         .toList();

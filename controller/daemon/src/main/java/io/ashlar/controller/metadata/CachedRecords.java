@@ -50,11 +50,8 @@ public final class CachedRecords<T> implements AutoCloseable {
   private void reportDifferences(RecordCache<T> old, RecordCache<T> now) {
     Stream.concat(old.all().stream(), now.all().stream())
         .map(Versioned::key)
-        .filter(
-            key ->
-                !old.get(key)
-                    .map(Versioned::revision)
-                    .equals(now.get(key).map(Versioned::revision)))
+        .filter(key ->
+            !old.get(key).map(Versioned::revision).equals(now.get(key).map(Versioned::revision)))
         .forEach(key -> listeners.forEach(listener -> listener.accept(key)));
   }
 
@@ -71,10 +68,9 @@ public final class CachedRecords<T> implements AutoCloseable {
   /** To be called periodically. If the store is unavailable, the old content stays. */
   public synchronized void reloadIfStale() {
     loaded
-        .filter(
-            it ->
-                it.cache().checkStale()
-                    || it.clock().nanos() - it.atNanos() > RELOAD_INTERVAL.toNanos())
+        .filter(it ->
+            it.cache().checkStale()
+                || it.clock().nanos() - it.atNanos() > RELOAD_INTERVAL.toNanos())
         .ifPresent(it -> load(it.clock()));
   }
 
@@ -134,7 +130,7 @@ public final class CachedRecords<T> implements AutoCloseable {
 
   private static Set<String> terms(Object record) {
     if (!(record instanceof Indexed indexed)) {
-      return Set.of();
+      return new HashSet<>();
     }
     Set<String> secondary = indexed.secondaryTerms();
     if (secondary.isEmpty()) {

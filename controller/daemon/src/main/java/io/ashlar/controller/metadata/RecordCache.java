@@ -134,14 +134,13 @@ final class RecordCache<T> {
     for (String term : indexTerms.apply(record.value())) {
       index.computeIfAbsent(term, _ -> new Selection<>()).put(record);
     }
-    selections.forEach(
-        (condition, selection) -> {
-          if (condition.test(record.value())) {
-            selection.put(record);
-          } else {
-            selection.remove(record.key());
-          }
-        });
+    selections.forEach((condition, selection) -> {
+      if (condition.test(record.value())) {
+        selection.put(record);
+      } else {
+        selection.remove(record.key());
+      }
+    });
   }
 
   private void remove(String key, long revision) {

@@ -123,11 +123,10 @@ public final class Records<T> {
 
   /** The readable records; the others go to {@code skipped}. */
   public List<Versioned<T>> list(Consumer<UnreadableRecord> skipped) {
-    return listUnless(
-        record -> {
-          skipped.accept(record);
-          return false;
-        });
+    return listUnless(record -> {
+      skipped.accept(record);
+      return false;
+    });
   }
 
   private List<Versioned<T>> listUnless(Predicate<UnreadableRecord> fatal) {
@@ -183,19 +182,17 @@ public final class Records<T> {
     HashCode digest = digest(entry.value());
     return cache
         .flatMap(it -> it.decodedFrom(entry.key(), entry.revision(), digest))
-        .orElseGet(
-            () -> {
-              RecordCodec.Decoded<T> decoded =
-                  Optional.ofNullable(writing.get(digest))
-                      .filter(it -> it.key().equals(entry.key()))
-                      .map(it -> new RecordCodec.Decoded<>(it.value(), it.original()))
-                      .orElseGet(() -> codec.decode(entry.value()));
-              Versioned<T> record =
-                  new Versioned<>(
-                      entry.key(), decoded.value(), entry.revision(), decoded.original());
-              cache.ifPresent(it -> it.noteDecoded(record, digest));
-              return record;
-            });
+        .orElseGet(() -> {
+          RecordCodec.Decoded<T> decoded =
+              Optional.ofNullable(writing.get(digest))
+                  .filter(it -> it.key().equals(entry.key()))
+                  .map(it -> new RecordCodec.Decoded<>(it.value(), it.original()))
+                  .orElseGet(() -> codec.decode(entry.value()));
+          Versioned<T> record =
+              new Versioned<>(entry.key(), decoded.value(), entry.revision(), decoded.original());
+          cache.ifPresent(it -> it.noteDecoded(record, digest));
+          return record;
+        });
   }
 
   /** Two CRCs: the controller's JIT compiler has intrinsics for them, and none for SHA-256. */
@@ -255,11 +252,10 @@ public final class Records<T> {
           new Versioned<>(next.key(), next.value(), revision.getAsLong(), next.original());
       cached
           .cache()
-          .ifPresent(
-              cache -> {
-                cache.observed(record);
-                cache.noteDecoded(record, digest);
-              });
+          .ifPresent(cache -> {
+            cache.observed(record);
+            cache.noteDecoded(record, digest);
+          });
       return Optional.of(record);
     } finally {
       writing.remove(digest);

@@ -46,11 +46,10 @@ public final class StoreClock implements AutoCloseable {
   /** A restored store that aged while the nodes are down would catch up with what they know. */
   void tick() {
     try {
-      change(
-          stored ->
-              now.compareTo(stored) > 0
-                  ? stored.restored(now)
-                  : isWitnessed(stored) ? stored.next() : stored);
+      change(stored ->
+          now.compareTo(stored) > 0
+              ? stored.restored(now)
+              : isWitnessed(stored) ? stored.next() : stored);
     } catch (StoreException away) {
       log.debug("store age not noted error={}", away.getMessage());
     } catch (RuntimeException failed) {

@@ -179,10 +179,8 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
         certificates.get().stream().map(ControllerMetrics::timeLeft).toList(), true);
     dependencyProblem.register(
         dependencies.get().stream()
-            .map(
-                it ->
-                    Tags.of(
-                        "code", it.code().text(), "node", it.node(), "name", it.problem().name()))
+            .map(it ->
+                Tags.of("code", it.code().text(), "node", it.node(), "name", it.problem().name()))
             .distinct()
             .<Row<?>>map(it -> Row.of(it, 1))
             .toList(),

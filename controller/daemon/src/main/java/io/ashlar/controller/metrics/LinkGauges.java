@@ -51,20 +51,18 @@ final class LinkGauges {
                 it -> MultiGauge.Row.of(Tags.of("node", it.id().value()), it.cutOff() ? 1 : 0))
             .toList(),
         true);
-    perLink.forEach(
-        (gauge, value) -> {
-          List<MultiGauge.Row<?>> rows = new ArrayList<>();
-          for (NodeStatus node : all) {
-            links
-                .reportedBy(node.id())
-                .forEach(
-                    (peer, link) ->
-                        rows.add(
-                            MultiGauge.Row.of(
-                                Tags.of("node", node.id().value(), "peer", peer.value()),
-                                value.applyAsDouble(link))));
-          }
-          gauge.register(rows, true);
-        });
+    perLink.forEach((gauge, value) -> {
+      List<MultiGauge.Row<?>> rows = new ArrayList<>();
+      for (NodeStatus node : all) {
+        links
+            .reportedBy(node.id())
+            .forEach((peer, link) ->
+                rows.add(
+                    MultiGauge.Row.of(
+                        Tags.of("node", node.id().value(), "peer", peer.value()),
+                        value.applyAsDouble(link))));
+      }
+      gauge.register(rows, true);
+    });
   }
 }

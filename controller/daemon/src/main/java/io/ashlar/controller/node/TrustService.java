@@ -93,13 +93,12 @@ public final class TrustService {
   private void recordRejoins() {
     trust
         .excluded()
-        .forEach(
-            (node, revoked) -> {
-              long issued = issuedAt(new NodeId(node));
-              if (issued > revoked) {
-                trust.noteRejoined(node, issued);
-              }
-            });
+        .forEach((node, revoked) -> {
+          long issued = issuedAt(new NodeId(node));
+          if (issued > revoked) {
+            trust.noteRejoined(node, issued);
+          }
+        });
   }
 
   /** Of the certificate that the node last reported; negative if it has reported none. */
@@ -120,15 +119,12 @@ public final class TrustService {
     Stream<String> nodes =
         cluster.nodes().all().stream()
             .filter(it -> it.reachable() || now.isRotating())
-            .filter(
-                it ->
-                    it.reachable()
-                        || issuedAt(it.id())
-                            > excluded.getOrDefault(it.id().value(), Long.MIN_VALUE))
-            .filter(
-                it ->
-                    reports.getOrDefault(it.id(), TrustReport.getDefaultInstance()).getGeneration()
-                        < now.generation())
+            .filter(it ->
+                it.reachable()
+                    || issuedAt(it.id()) > excluded.getOrDefault(it.id().value(), Long.MIN_VALUE))
+            .filter(it ->
+                reports.getOrDefault(it.id(), TrustReport.getDefaultInstance()).getGeneration()
+                    < now.generation())
             .map(it -> "node " + it.id() + (it.reachable() ? "" : " (unreachable)"));
     return Stream.concat(
             nodes, controllersBehind.apply(now.generation()).stream().map(it -> "controller " + it))
@@ -148,16 +144,15 @@ public final class TrustService {
                     CertificateExpiry.Kind.AUTHORITY, authorities().signer().certificate())),
             new TreeMap<>(reports)
                 .entrySet().stream()
-                    .map(
-                        it ->
-                            new CertificateExpiry(
-                                CertificateExpiry.Kind.NODE,
-                                it.getKey().value(),
-                                Instant.ofEpochSecond(
-                                    Math.clamp(
-                                        it.getValue().getExpiresSeconds(),
-                                        0,
-                                        Instant.MAX.getEpochSecond())))))
+                    .map(it ->
+                        new CertificateExpiry(
+                            CertificateExpiry.Kind.NODE,
+                            it.getKey().value(),
+                            Instant.ofEpochSecond(
+                                Math.clamp(
+                                    it.getValue().getExpiresSeconds(),
+                                    0,
+                                    Instant.MAX.getEpochSecond())))))
         .toList();
   }
 }

@@ -41,10 +41,9 @@ public final class Candidates {
       }
     }
     return nodes.stream()
-        .map(
-            node ->
-                new Candidate(
-                    node, bytes.getOrDefault(node.id(), 0L), copies.getOrDefault(node.id(), 0)))
+        .map(node ->
+            new Candidate(
+                node, bytes.getOrDefault(node.id(), 0L), copies.getOrDefault(node.id(), 0)))
         .toList();
   }
 

@@ -104,9 +104,8 @@ public final class MovePlanner {
     List<Neighbour> taken = siblingReplicas(volume);
     if (!taken.isEmpty()) {
       return volume.replicas().stream()
-          .anyMatch(
-              it ->
-                  nodes.containsKey(it.node()) && crowding(rules, taken, nodes.get(it.node())) > 0);
+          .anyMatch(it ->
+              nodes.containsKey(it.node()) && crowding(rules, taken, nodes.get(it.node())) > 0);
     }
     List<String> domains =
         volume.replicas().stream()
@@ -171,9 +170,8 @@ public final class MovePlanner {
         .filter(it -> holders.size() > 1 || !it.to().node().mayHaveStandInPool())
         .filter(it -> improves(volume, it, reason) && isStable(it.to().id(), reason))
         .filter(it -> placement.rejection(requestFor(request, it, reason), it.to()).isEmpty())
-        .filter(
-            it ->
-                bytesOn.apply(it.from()).filter(bytes -> fits(bytes, it.to(), reason)).isPresent())
+        .filter(it ->
+            bytesOn.apply(it.from()).filter(bytes -> fits(bytes, it.to(), reason)).isPresent())
         .min(
             Comparator.comparing(Option::changesNode)
                 .thenComparingLong(Option::crowding)
@@ -182,12 +180,11 @@ public final class MovePlanner {
                 .thenComparingInt(it -> -it.loadGap())
                 .thenComparing(it -> it.from().id())
                 .thenComparing(it -> it.to().id()))
-        .map(
-            it ->
-                new Move(
-                    reason,
-                    it.from().id(),
-                    new Placement.Chosen(it.to().id(), it.to().pool().orElseThrow().name())));
+        .map(it ->
+            new Move(
+                reason,
+                it.from().id(),
+                new Placement.Chosen(it.to().id(), it.to().pool().orElseThrow().name())));
   }
 
   /** A change of class may stay on its node, which needs no spare one and keeps the data local. */

@@ -37,12 +37,11 @@ final class SystemPlatform implements Platform {
     Thread thread =
         Thread.ofVirtual()
             .name(name)
-            .start(
-                () -> {
-                  if (sleep(delay)) {
-                    task.run();
-                  }
-                });
+            .start(() -> {
+              if (sleep(delay)) {
+                task.run();
+              }
+            });
     return thread::interrupt;
   }
 

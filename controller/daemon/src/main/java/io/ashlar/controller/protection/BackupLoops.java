@@ -93,21 +93,19 @@ public final class BackupLoops {
     // New requests begin at once; the scan finds everything else.
     List<Subscription> watches =
         List.of(
-            records.onChange(
-                key -> {
-                  if (context.catalog().isLoaded()) {
-                    records
-                        .get(key)
-                        .filter(it -> it.value().busy() && !it.value().attempt().started())
-                        .ifPresent(_ -> backupLoop.kick(key));
-                  }
-                }),
-            volumes.onChange(
-                key ->
-                    volumes
-                        .get(key)
-                        .flatMap(it -> RestoreChanges.active(it.value()))
-                        .ifPresent(_ -> volumeLoop.kick(key))));
+            records.onChange(key -> {
+              if (context.catalog().isLoaded()) {
+                records
+                    .get(key)
+                    .filter(it -> it.value().busy() && !it.value().attempt().started())
+                    .ifPresent(_ -> backupLoop.kick(key));
+              }
+            }),
+            volumes.onChange(key ->
+                volumes
+                    .get(key)
+                    .flatMap(it -> RestoreChanges.active(it.value()))
+                    .ifPresent(_ -> volumeLoop.kick(key))));
     watches.forEach(watch -> periodic.onClose(watch::close));
   }
 
@@ -164,10 +162,9 @@ public final class BackupLoops {
         .targets
         .cached()
         .get(target)
-        .ifPresent(
-            it ->
-                catalog.sasExpiries.read(
-                    it, context.credentials(), context.cluster().platform().nanos()));
+        .ifPresent(it ->
+            catalog.sasExpiries.read(
+                it, context.credentials(), context.cluster().platform().nanos()));
     return Step.DONE;
   }
 

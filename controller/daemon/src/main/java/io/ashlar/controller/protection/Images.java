@@ -183,12 +183,11 @@ public record Images(BackupContext context) {
 
   public VolumeRecord finish(VolumeRecord volume) {
     RestoreChanges.unfinished(volume)
-        .ifPresent(
-            _ -> {
-              if (!context.movers().cancel(requireImporting(volume).attempt())) {
-                var _ = context.deadline().pause(Duration.ofMillis(200));
-              } // a clean close spares the fence
-            });
+        .ifPresent(_ -> {
+          if (!context.movers().cancel(requireImporting(volume).attempt())) {
+            var _ = context.deadline().pause(Duration.ofMillis(200));
+          } // a clean close spares the fence
+        });
     return context
         .wiring()
         .restoreVolumes()
@@ -200,10 +199,9 @@ public record Images(BackupContext context) {
   private static Restore requireImporting(VolumeRecord volume) {
     return RestoreChanges.active(volume)
         .filter(it -> it.phase() == Phase.IMPORTING && volume.visible())
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    Kind.WRONG_STATE, "volume %s is not being imported", volume.spec().name()));
+        .orElseThrow(() ->
+            new RefusedException(
+                Kind.WRONG_STATE, "volume %s is not being imported", volume.spec().name()));
   }
 
   /** Decrypts here, so that a node with only a replica never gets the key. */

@@ -88,13 +88,11 @@ public record RestoreOverClaim(
   /** Skips volumes that have been used since their restore, and no longer hold the backup. */
   private String volumeName(BackupRecord backup, VolumeRecord displaced) {
     return IntStream.iterate(0, turn -> turn + 1)
-        .mapToObj(
-            turn ->
-                "restored-" + VolumeKeys.ofName(backup.id() + " " + displaced.id() + " " + turn))
-        .filter(
-            name ->
-                records.findByIdOrName(name).map(Versioned::value).stream()
-                    .allMatch(RestoreOverClaim::isUnused))
+        .mapToObj(turn ->
+            "restored-" + VolumeKeys.ofName(backup.id() + " " + displaced.id() + " " + turn))
+        .filter(name ->
+            records.findByIdOrName(name).map(Versioned::value).stream()
+                .allMatch(RestoreOverClaim::isUnused))
         .findFirst()
         .orElseThrow();
   }

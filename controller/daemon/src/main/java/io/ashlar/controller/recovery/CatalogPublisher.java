@@ -125,12 +125,11 @@ public final class CatalogPublisher {
   private void noteChanges() {
     changes
         .poll()
-        .map(
-            all ->
-                all.stream()
-                    .flatMap(it -> Stream.concat(it.before().stream(), it.after().stream()))
-                    .flatMap(it -> it.replicas().stream())
-                    .flatMap(it -> Stream.ofNullable(progress.get(it.node()))))
+        .map(all ->
+            all.stream()
+                .flatMap(it -> Stream.concat(it.before().stream(), it.after().stream()))
+                .flatMap(it -> it.replicas().stream())
+                .flatMap(it -> Stream.ofNullable(progress.get(it.node()))))
         .orElseGet(() -> progress.values().stream())
         .forEach(it -> it.complete = false);
   }

@@ -41,23 +41,20 @@ public record ClaimManifests(String storageClass, Optional<String> keySecret) {
     Map<String, List<VolumeRecord>> byClaim = new TreeMap<>();
     volumes.stream()
         .filter(VolumeRecord::visible)
-        .forEach(
-            volume ->
-                volume
-                    .spec()
-                    .claim()
-                    .ifPresent(
-                        claim ->
-                            byClaim
-                                .computeIfAbsent(
-                                    claim.namespace() + "/" + claim.name(), _ -> new ArrayList<>())
-                                .add(volume)));
+        .forEach(volume ->
+            volume
+                .spec()
+                .claim()
+                .ifPresent(claim ->
+                    byClaim
+                        .computeIfAbsent(
+                            claim.namespace() + "/" + claim.name(), _ -> new ArrayList<>())
+                        .add(volume)));
     for (List<VolumeRecord> candidates : byClaim.values()) {
-      candidates.forEach(
-          volume ->
-              items.add(
-                  documents(volume)
-                      .volume(volumeName(volume), volume.id(), volume.spec().sizeBytes())));
+      candidates.forEach(volume ->
+          items.add(
+              documents(volume)
+                  .volume(volumeName(volume), volume.id(), volume.spec().sizeBytes())));
       if (candidates.size() == 1) {
         VolumeRecord only = candidates.getFirst();
         items.add(documents(only).claim(volumeName(only), only.spec().sizeBytes()));
@@ -81,12 +78,11 @@ public record ClaimManifests(String storageClass, Optional<String> keySecret) {
                     .metadata()
                     .map(it -> new OriginalClaim(it).accessModes())
                     .filter(it -> !it.isEmpty())
-                    .orElseGet(
-                        () ->
-                            volume.spec().uses().stream()
-                                .map(ClaimManifests::accessMode)
-                                .distinct()
-                                .toList()),
+                    .orElseGet(() ->
+                        volume.spec().uses().stream()
+                            .map(ClaimManifests::accessMode)
+                            .distinct()
+                            .toList()),
                 use(volume).block() ? Optional.empty() : Optional.of(fsType),
                 List.of(),
                 secret,

@@ -154,27 +154,25 @@ public final class ClusterRecovery {
             .flatMap(it -> record(it).stream())
             .collect(Collectors.groupingBy(it -> it.spec().name(), Collectors.counting()));
     Map<VolumeId, Verdict> verdicts = new HashMap<>();
-    included.forEach(
-        it ->
-            verdicts.put(
-                it.volume(),
-                it.newest()
-                    .flatMap(saved -> obstacle(saved, namesakes))
-                    .orElseGet(() -> rules.judge(it))));
+    included.forEach(it ->
+        verdicts.put(
+            it.volume(),
+            it.newest()
+                .flatMap(saved -> obstacle(saved, namesakes))
+                .orElseGet(() -> rules.judge(it))));
     for (Evidence clone : survey.volumes().stream().sorted(Evidence.CLONES_FIRST).toList()) {
       if (!scope.includes(clone) || verdicts.get(clone.volume()).membership().isEmpty()) {
         clone
             .neededSource()
             .filter(source -> !scope.volumes().contains(source.value()))
-            .ifPresent(
-                source ->
-                    verdicts.put(
-                        source,
-                        Verdict.held(
-                            State.WAITING,
-                            "Its clone %s still reads from it. Recover the clone first, or give the"
-                                + " clone up by naming only this volume with --volume.",
-                            clone.volume())));
+            .ifPresent(source ->
+                verdicts.put(
+                    source,
+                    Verdict.held(
+                        State.WAITING,
+                        "Its clone %s still reads from it. Recover the clone first, or give the"
+                            + " clone up by naming only this volume with --volume.",
+                        clone.volume())));
       }
     }
     return verdicts;

@@ -18,13 +18,12 @@ record Evidence(
     VolumeId volume, List<SavedRecord> saved, List<Copy> copies, List<Membership> coordinators) {
   /** A clone has more origins than its source, which may be a clone too. */
   static final Comparator<Evidence> CLONES_FIRST =
-      Comparator.comparingInt(
-          it ->
-              it.newest()
-                  .flatMap(saved -> saved.record().source())
-                  .filter(ContentSource::needed)
-                  .map(source -> -1 - source.origins().size())
-                  .orElse(0));
+      Comparator.comparingInt(it ->
+          it.newest()
+              .flatMap(saved -> saved.record().source())
+              .filter(ContentSource::needed)
+              .map(source -> -1 - source.origins().size())
+              .orElse(0));
 
   Optional<SavedRecord> newest() {
     return saved.stream().max(SavedRecord.OLDEST_FIRST);

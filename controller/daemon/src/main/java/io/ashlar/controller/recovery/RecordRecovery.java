@@ -212,13 +212,12 @@ public final class RecordRecovery {
             .max(
                 Comparator.comparing((Copy copy) -> copy.view().inSync().contains(copy.replica()))
                     .thenComparingInt(Copy::promisedEpoch))
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.WRONG_STATE,
-                        "no complete replica of volume %s responds on %s",
-                        record.id(),
-                        node));
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.WRONG_STATE,
+                    "no complete replica of volume %s responds on %s",
+                    record.id(),
+                    node));
     Known known = new Known(MembershipRecovery.chosen(record.membership(), chosen, copies), true);
     int era = cluster.clock().age().era();
     VolumeRecord next =
@@ -243,10 +242,9 @@ public final class RecordRecovery {
     try {
       return cluster.agents().replicaDetails(member.node()).stream()
           .filter(it -> it.getIncarnation() == member.incarnation() && !it.getIncomplete())
-          .flatMap(
-              it ->
-                  MembershipMapping.snapshots(it.getSnapshotsList()).stream()
-                      .filter(snapshot -> snapshot.version() <= it.getDurableVersion()))
+          .flatMap(it ->
+              MembershipMapping.snapshots(it.getSnapshotsList()).stream()
+                  .filter(snapshot -> snapshot.version() <= it.getDurableVersion()))
           .toList();
     } catch (AgentException failed) {
       throw new RefusedException(
@@ -272,13 +270,12 @@ public final class RecordRecovery {
     return "the store was restored from a backup, and %s may have newer data"
         .formatted(
             replicas.stream()
-                .map(
-                    replica ->
-                        record
-                            .membership()
-                            .member(replica)
-                            .map(member -> "the replica on " + member.node())
-                            .orElseGet(() -> "replica %x on an unknown node".formatted(replica)))
+                .map(replica ->
+                    record
+                        .membership()
+                        .member(replica)
+                        .map(member -> "the replica on " + member.node())
+                        .orElseGet(() -> "replica %x on an unknown node".formatted(replica)))
                 .collect(Collectors.joining(" and ")));
   }
 }

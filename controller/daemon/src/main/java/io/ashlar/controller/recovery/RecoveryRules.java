@@ -75,12 +75,8 @@ record RecoveryRules(Set<NodeId> responding, Set<NodeId> lost, Set<String> selec
                 Comparator.<Copy>comparingInt(copy -> lastInSyncEpoch(saved, copy))
                     .thenComparingLong(RecoveryRules::reached)
                     .thenComparing(copy -> saved.inSync().contains(copy.replica()))
-                    .thenComparingLong(
-                        copy ->
-                            saved
-                                .member(copy.replica())
-                                .map(Member::lastInSync)
-                                .orElse(Version.NONE)));
+                    .thenComparingLong(copy ->
+                        saved.member(copy.replica()).map(Member::lastInSync).orElse(Version.NONE)));
     if (best.isEmpty()) {
       return Verdict.held(
           State.WAITING,

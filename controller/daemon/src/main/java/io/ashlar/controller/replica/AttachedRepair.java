@@ -32,9 +32,8 @@ public final class AttachedRepair {
     return record.operations().fencing().isEmpty()
         && coordinatorNode(record.membership()).isPresent()
         && record.membership().members().stream()
-            .anyMatch(
-                member ->
-                    waits(member) || mayLeave(record, member) || isUnreliable(record, member));
+            .anyMatch(member ->
+                waits(member) || mayLeave(record, member) || isUnreliable(record, member));
   }
 
   private boolean isUnreliable(VolumeRecord record, Member member) {

@@ -143,13 +143,12 @@ public final class DetachedRepair {
         || record.membership().members().stream()
             .anyMatch(member -> member.leaving() && member.inSync() && record.canSpareLeaving())
         || record.membership().members().stream()
-            .anyMatch(
-                member ->
-                    !member.inSync()
-                        && member.state() != ReplicaState.FAILED
-                        && !cluster.health().isQuarantined(member)
-                        && !record.membership().durable().isDiverged(member.incarnation())
-                        && cluster.nodes().isReachable(member.node()));
+            .anyMatch(member ->
+                !member.inSync()
+                    && member.state() != ReplicaState.FAILED
+                    && !cluster.health().isQuarantined(member)
+                    && !record.membership().durable().isDiverged(member.incarnation())
+                    && cluster.nodes().isReachable(member.node()));
   }
 
   private boolean canBeCompared(VolumeRecord record) {
@@ -312,14 +311,12 @@ public final class DetachedRepair {
         .coordinator()
         .map(CoordinatorRef::node)
         .filter(node -> !node.equals(target) && cluster.nodes().isReachable(node))
-        .ifPresent(
-            node -> {
-              try {
-                cluster.agents().closeCoordinator(node, record.id());
-              } catch (AgentException failed) {
-                log.info(
-                    "coordinator not closed volume={} error={}", record.id(), failed.getMessage());
-              }
-            });
+        .ifPresent(node -> {
+          try {
+            cluster.agents().closeCoordinator(node, record.id());
+          } catch (AgentException failed) {
+            log.info("coordinator not closed volume={} error={}", record.id(), failed.getMessage());
+          }
+        });
   }
 }

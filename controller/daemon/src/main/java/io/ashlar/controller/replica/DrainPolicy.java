@@ -79,11 +79,10 @@ public final class DrainPolicy {
         record.membership().members().stream().filter(it -> it.leaving() && it.inSync()).toList();
     return leaving.stream()
         .filter(_ -> leaving.size() > 1 && record.copiesMissing() == 1)
-        .filter(
-            it ->
-                nodes.isReachable(it.node())
-                    && nodes.isActive(it.node())
-                    && record.successorOnNode(it).isEmpty())
+        .filter(it ->
+            nodes.isReachable(it.node())
+                && nodes.isActive(it.node())
+                && record.successorOnNode(it).isEmpty())
         .filter(it -> awaitsTurn(nodes, nodes.drains(), it.node()))
         .findFirst();
   }
@@ -95,11 +94,10 @@ public final class DrainPolicy {
         .filter(member -> !member.leaving() && isEvacuating(nodes, member.node()))
         .filter(member -> !awaitsTurn(nodes, drains, member.node()) && !nodes.isInTransit(member))
         .min(Comparator.comparing(Member::inSync))
-        .filter(
-            member ->
-                remaining(nodes, drains, record).filter(it -> !it.leaving()).count()
-                        + Math.max(0, record.copiesMissing())
-                    < needed(nodes, record, member.node()));
+        .filter(member ->
+            remaining(nodes, drains, record).filter(it -> !it.leaving()).count()
+                    + Math.max(0, record.copiesMissing())
+                < needed(nodes, record, member.node()));
   }
 
   /**

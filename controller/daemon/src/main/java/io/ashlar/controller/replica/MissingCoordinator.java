@@ -23,14 +23,12 @@ public final class MissingCoordinator {
         .attachment()
         .map(Attachment::node)
         .filter(cluster.nodes()::isReachable)
-        .ifPresent(
-            node -> {
-              try {
-                cluster.agents().openCoordinator(node, record.id());
-              } catch (AgentException failed) {
-                log.info(
-                    "coordinator not opened volume={} error={}", record.id(), failed.getMessage());
-              }
-            });
+        .ifPresent(node -> {
+          try {
+            cluster.agents().openCoordinator(node, record.id());
+          } catch (AgentException failed) {
+            log.info("coordinator not opened volume={} error={}", record.id(), failed.getMessage());
+          }
+        });
   }
 }

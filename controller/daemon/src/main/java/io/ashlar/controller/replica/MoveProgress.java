@@ -27,11 +27,10 @@ public final class MoveProgress {
     List<Member> replicas = record.replicas();
     return replicas.stream().anyMatch(it -> it.replica() == move.from() && it.leaving())
         && replicas.stream()
-            .anyMatch(
-                it ->
-                    it.replica() == move.to()
-                        && isViableTarget(nodes, record, it)
-                        && isInWantedClass(record, move, it))
+            .anyMatch(it ->
+                it.replica() == move.to()
+                    && isViableTarget(nodes, record, it)
+                    && isInWantedClass(record, move, it))
         && replicas.stream()
             .filter(it -> it.replica() != move.from())
             .allMatch(it -> nodes.find(it.node()).filter(NodeStatus::inService).isPresent());

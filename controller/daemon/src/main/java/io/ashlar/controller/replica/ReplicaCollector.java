@@ -70,14 +70,13 @@ public final class ReplicaCollector {
     for (Versioned<ReplicaTombstone> grave : due) {
       ReplicaTombstone it = grave.value();
       // Checked again, since a long batch takes time.
-      skippingUnreadable(
-          () -> {
-            if (!isSource.test(it.volume(), it.node())
-                && isUnneeded(grave)
-                && delete(it.node(), it.volume(), it.replica(), it.incarnation())) {
-              cluster.graves().delete(grave);
-            }
-          });
+      skippingUnreadable(() -> {
+        if (!isSource.test(it.volume(), it.node())
+            && isUnneeded(grave)
+            && delete(it.node(), it.volume(), it.replica(), it.incarnation())) {
+          cluster.graves().delete(grave);
+        }
+      });
     }
   }
 
@@ -93,11 +92,10 @@ public final class ReplicaCollector {
   private boolean isUnneeded(Versioned<ReplicaTombstone> versioned) {
     ReplicaTombstone grave = versioned.value();
     return record(grave.volume())
-        .filter(
-            it ->
-                !cluster.isVerified(it)
-                    || it.holds(grave.replica(), grave.incarnation())
-                    || (it.exists() && !isSafeWithout(it) && !onlyBlocksDrain(grave)))
+        .filter(it ->
+            !cluster.isVerified(it)
+                || it.holds(grave.replica(), grave.incarnation())
+                || (it.exists() && !isSafeWithout(it) && !onlyBlocksDrain(grave)))
         .isEmpty();
   }
 
@@ -136,11 +134,8 @@ public final class ReplicaCollector {
   }
 
   private void ifOrphan(Replica replica, Runnable action) {
-    skippingUnreadable(
-        () ->
-            record(replica.volume())
-                .filter(it -> isOrphan(it, replica))
-                .ifPresent(_ -> action.run()));
+    skippingUnreadable(() ->
+        record(replica.volume()).filter(it -> isOrphan(it, replica)).ifPresent(_ -> action.run()));
   }
 
   /** A replica that an unreadable record may need is kept; the others are still collected. */

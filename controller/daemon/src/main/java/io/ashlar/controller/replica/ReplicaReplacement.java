@@ -194,10 +194,9 @@ public final class ReplicaReplacement {
     try {
       return Optional.of(
           cluster.agents().listReplicas(member.node()).stream()
-              .anyMatch(
-                  replica ->
-                      replica.volume().equals(record.id())
-                          && replica.incarnation() == member.incarnation()));
+              .anyMatch(replica ->
+                  replica.volume().equals(record.id())
+                      && replica.incarnation() == member.incarnation()));
     } catch (AgentException unknown) {
       return Optional.empty();
     }

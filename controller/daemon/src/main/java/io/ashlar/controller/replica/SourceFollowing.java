@@ -44,11 +44,10 @@ final class SourceFollowing {
   boolean canLink(VolumeRecord clone, Placement.Chosen site) {
     return sources(clone).stream()
         .limit(1)
-        .anyMatch(
-            source ->
-                source.membership().members().stream()
-                    .filter(it -> it.node().equals(site.node()) && it.pool().equals(site.pool()))
-                    .anyMatch(it -> SourceLink.canUse(clone, source, it)));
+        .anyMatch(source ->
+            source.membership().members().stream()
+                .filter(it -> it.node().equals(site.node()) && it.pool().equals(site.pool()))
+                .anyMatch(it -> SourceLink.canUse(clone, source, it)));
   }
 
   /** Where one more replica would be linked now. */
@@ -93,12 +92,8 @@ final class SourceFollowing {
 
   private boolean isArriving(VolumeRecord source, VolumeRecord clone) {
     return source.replicas().stream()
-        .filter(
-            it ->
-                !it.inSync()
-                    && !it.leaving()
-                    && it.state() != ReplicaState.FAILED
-                    && isInService(it))
+        .filter(it ->
+            !it.inSync() && !it.leaving() && it.state() != ReplicaState.FAILED && isInService(it))
         .anyMatch(it -> clone.membership().memberOn(it.node()).isEmpty());
   }
 

@@ -144,10 +144,9 @@ public final class GroupSnapshotService {
       Optional<String> group =
           TakenSnapshot.allOf(holder)
               .map(TakenSnapshot::snapshot)
-              .filter(
-                  it ->
-                      it.isOfGroup()
-                          && it.name().equals(SnapshotTerms.memberName(name, holder.value().id())))
+              .filter(it ->
+                  it.isOfGroup()
+                      && it.name().equals(SnapshotTerms.memberName(name, holder.value().id())))
               .map(VolumeSnapshot::group)
               .findFirst();
       if (group.isPresent()) {
@@ -271,12 +270,11 @@ public final class GroupSnapshotService {
         .coordinator()
         .filter(ref -> snapshot.filter(it -> it.coordinator() == ref.instance()).isPresent())
         .map(ref -> new Attached(record.id(), ref, snapshot.get().number()))
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    Kind.IN_PROGRESS,
-                    "volume %s is attached, but its node has not opened it yet. Retry.",
-                    record.id()));
+        .orElseThrow(() ->
+            new RefusedException(
+                Kind.IN_PROGRESS,
+                "volume %s is attached, but its node has not opened it yet. Retry.",
+                record.id()));
   }
 
   private void await(String volumeId, String group, Deadline deadline) {

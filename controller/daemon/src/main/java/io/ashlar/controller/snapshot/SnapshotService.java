@@ -249,13 +249,12 @@ public final class SnapshotService {
         .map(VolumeRecord::id)
         .filter(id -> !id.value().equals(volumeId))
         .findFirst()
-        .map(
-            other ->
-                new RefusedException(
-                    Kind.CONFLICT,
-                    "snapshot '%s' already exists, or is being taken, on volume %s",
-                    name,
-                    other));
+        .map(other ->
+            new RefusedException(
+                Kind.CONFLICT,
+                "snapshot '%s' already exists, or is being taken, on volume %s",
+                name,
+                other));
   }
 
   private TakenSnapshot await(
@@ -272,13 +271,12 @@ public final class SnapshotService {
                     && taken(now, name, hidden).isEmpty())
         .filter(record -> record.id().equals(id))
         .flatMap(record -> taken(record, name, hidden))
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    Kind.NOT_FOUND,
-                    "snapshot '%s' was not taken: it or volume %s was deleted meanwhile",
-                    name,
-                    id));
+        .orElseThrow(() ->
+            new RefusedException(
+                Kind.NOT_FOUND,
+                "snapshot '%s' was not taken: it or volume %s was deleted meanwhile",
+                name,
+                id));
   }
 
   private static Optional<TakenSnapshot> taken(VolumeRecord record, String name, boolean hidden) {
@@ -364,12 +362,11 @@ public final class SnapshotService {
     List<Versioned<VolumeRecord>> volumes =
         index.cached(SnapshotTerms.ANY).stream().filter(it -> among.test(it.value())).toList();
     return only(named(volumes, idOrName), idOrName)
-        .or(
-            () ->
-                volumes.stream()
-                    .flatMap(TakenSnapshot::allOf)
-                    .filter(it -> it.id().equals(idOrName))
-                    .findFirst())
+        .or(() ->
+            volumes.stream()
+                .flatMap(TakenSnapshot::allOf)
+                .filter(it -> it.id().equals(idOrName))
+                .findFirst())
         .orElseThrow(() -> notFound(idOrName));
   }
 
@@ -446,21 +443,19 @@ public final class SnapshotService {
     return volume.membership().members().stream()
         .filter(
             member -> member.inSync() && cluster.nodes().observations().isCurrent(member.node()))
-        .flatMap(
-            member ->
-                cluster
-                    .nodes()
-                    .observations()
-                    .replica(member, volume.id())
-                    .filter(it -> it.incarnation() == member.incarnation() && !it.incomplete())
-                    .stream())
-        .flatMap(
-            replica ->
-                replica
-                    .snapshotSpace()
-                    .of(taken.snapshot().number())
-                    .map(bytes -> last ? bytes + replica.storedBytes() : bytes)
-                    .stream())
+        .flatMap(member ->
+            cluster
+                .nodes()
+                .observations()
+                .replica(member, volume.id())
+                .filter(it -> it.incarnation() == member.incarnation() && !it.incomplete())
+                .stream())
+        .flatMap(replica ->
+            replica
+                .snapshotSpace()
+                .of(taken.snapshot().number())
+                .map(bytes -> last ? bytes + replica.storedBytes() : bytes)
+                .stream())
         .findFirst();
   }
 
@@ -476,17 +471,15 @@ public final class SnapshotService {
         .find(id.volumeId())
         .map(Versioned::value)
         .filter(VolumeRecord::exists)
-        .flatMap(
-            volume ->
-                volume
-                    .snapshots()
-                    .numbered(id.number())
-                    .flatMap(
-                        info ->
-                            volume
-                                .membership()
-                                .snapshot(id.number())
-                                .map(snapshot -> new SnapshotContent(volume, info, snapshot))));
+        .flatMap(volume ->
+            volume
+                .snapshots()
+                .numbered(id.number())
+                .flatMap(info ->
+                    volume
+                        .membership()
+                        .snapshot(id.number())
+                        .map(snapshot -> new SnapshotContent(volume, info, snapshot))));
   }
 
   /**
@@ -500,17 +493,15 @@ public final class SnapshotService {
             .filter(id -> id.volumeId().equals(volume.id().value()))
             .flatMap(id -> volume.snapshots().bookmark(id.number()));
     Optional<Snapshot> base =
-        bookmark.or(
-            () ->
-                Optional.of(requireContent(baseId))
-                    .filter(it -> it.volume().id().equals(volume.id()))
-                    .map(SnapshotContent::snapshot));
+        bookmark.or(() ->
+            Optional.of(requireContent(baseId))
+                .filter(it -> it.volume().id().equals(volume.id()))
+                .map(SnapshotContent::snapshot));
     return base.filter(it -> it.number() < target.info().number())
-        .orElseThrow(
-            () ->
-                Checks.invalid(
-                    "base_snapshot_id %s must be an older snapshot of the volume of %s",
-                    baseId, SnapshotIds.of(volume.id(), target.info().number())));
+        .orElseThrow(() ->
+            Checks.invalid(
+                "base_snapshot_id %s must be an older snapshot of the volume of %s",
+                baseId, SnapshotIds.of(volume.id(), target.info().number())));
   }
 
   /**

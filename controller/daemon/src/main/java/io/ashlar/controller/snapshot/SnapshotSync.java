@@ -30,9 +30,8 @@ final class SnapshotSync {
     Duration timeout = deadline.syncTimeout();
     List<Device> devices =
         volumes.stream()
-            .flatMap(
-                it ->
-                    it.membership().attachedNodes().stream().map(node -> new Device(it.id(), node)))
+            .flatMap(it ->
+                it.membership().attachedNodes().stream().map(node -> new Device(it.id(), node)))
             .toList();
     cluster
         .toAll(devices, it -> cluster.agents().sync(it.node(), it.volume(), timeout))

@@ -46,16 +46,15 @@ public record ClaimTemplate(
    */
   public ClaimTemplate replacing(Optional<ClaimMetadata> former) {
     return former
-        .map(
-            it ->
-                new ClaimTemplate(
-                    namespace,
-                    name,
-                    persistentVolume,
-                    it.labels(),
-                    it.annotations(),
-                    keySecret,
-                    former))
+        .map(it ->
+            new ClaimTemplate(
+                namespace,
+                name,
+                persistentVolume,
+                it.labels(),
+                it.annotations(),
+                keySecret,
+                former))
         .orElse(this);
   }
 

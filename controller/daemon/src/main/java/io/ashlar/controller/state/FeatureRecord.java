@@ -37,10 +37,9 @@ public record FeatureRecord(@StoredAs("level") int level, @StoredAs("votes") Lis
   public FeatureRecord with(Vote vote, Set<String> present) {
     Stream<Vote> others =
         votes.stream()
-            .filter(
-                other ->
-                    present.contains(other.controller())
-                        && !other.controller().equals(vote.controller()));
+            .filter(other ->
+                present.contains(other.controller())
+                    && !other.controller().equals(vote.controller()));
     return new FeatureRecord(
         level,
         Stream.concat(others, Stream.of(vote))

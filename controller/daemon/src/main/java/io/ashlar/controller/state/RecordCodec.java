@@ -151,11 +151,10 @@ public final class RecordCodec<T> {
     } catch (JsonMappingException invalid) {
       String path =
           invalid.getPath().stream()
-              .map(
-                  step ->
-                      step.getFieldName() == null
-                          ? "[" + step.getIndex() + "]"
-                          : "." + step.getFieldName())
+              .map(step ->
+                  step.getFieldName() == null
+                      ? "[" + step.getIndex() + "]"
+                      : "." + step.getFieldName())
               .collect(Collectors.joining());
       throw new IllegalStateException("invalid or missing value at $" + path, invalid);
     } catch (JsonProcessingException broken) {

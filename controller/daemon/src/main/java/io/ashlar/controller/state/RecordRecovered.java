@@ -103,11 +103,10 @@ public final class RecordRecovered {
   private static SnapshotBook book(VolumeRecord old, List<Snapshot> there, long nowMillis) {
     List<VolumeSnapshot> all =
         there.stream()
-            .map(
-                snapshot ->
-                    old.snapshots()
-                        .numbered(snapshot.number())
-                        .orElseGet(() -> nameless(old, snapshot.number(), nowMillis)))
+            .map(snapshot ->
+                old.snapshots()
+                    .numbered(snapshot.number())
+                    .orElseGet(() -> nameless(old, snapshot.number(), nowMillis)))
             .toList();
     int highest = there.stream().mapToInt(Snapshot::number).max().orElse(0);
     return new SnapshotBook(

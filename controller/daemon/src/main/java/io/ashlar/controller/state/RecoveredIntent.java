@@ -85,11 +85,10 @@ public final class RecoveredIntent {
         Rewind.unfinished(old).filter(_ -> Rewind.unfinished(saved).isEmpty());
     return saved
         .rewind()
-        .map(
-            it ->
-                interrupted
-                    .map(was -> it.in(Rewind.Phase.STARTING).withWorkloads(was.workloads()))
-                    .orElse(it))
+        .map(it ->
+            interrupted
+                .map(was -> it.in(Rewind.Phase.STARTING).withWorkloads(was.workloads()))
+                .orElse(it))
         .map(next::withRewind)
         .orElse(next);
   }
@@ -98,11 +97,10 @@ public final class RecoveredIntent {
   private static Replacement withLaterOutcome(Replacement switching, VolumeRecord saved) {
     return saved
         .replacement()
-        .filter(
-            it ->
-                it.displaced().equals(switching.displaced())
-                    && it.requestedMillis() >= switching.requestedMillis()
-                    && !it.precedesSwitch())
+        .filter(it ->
+            it.displaced().equals(switching.displaced())
+                && it.requestedMillis() >= switching.requestedMillis()
+                && !it.precedesSwitch())
         .map(it -> it.in(Replacement.Phase.SWITCHING, it.sinceMillis()))
         .orElse(switching);
   }

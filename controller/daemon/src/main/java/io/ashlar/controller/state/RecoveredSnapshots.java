@@ -40,18 +40,12 @@ public final class RecoveredSnapshots {
               .snapshots()
               .numbered(number)
               .filter(_ -> saved.id().equals(volume.id()))
-              .filter(
-                  _ ->
-                      saved
-                          .membership()
-                          .snapshot(number)
-                          .equals(volume.membership().snapshot(number)))
-              .filter(
-                  it ->
-                      !it.hidden()
-                          && (!it.name().startsWith(BackupRecord.SNAPSHOT_PREFIX)
-                              || RestoreChanges.fallbackName(volume)
-                                  .equals(Optional.of(it.name()))));
+              .filter(_ ->
+                  saved.membership().snapshot(number).equals(volume.membership().snapshot(number)))
+              .filter(it ->
+                  !it.hidden()
+                      && (!it.name().startsWith(BackupRecord.SNAPSHOT_PREFIX)
+                          || RestoreChanges.fallbackName(volume).equals(Optional.of(it.name()))));
       if (original.isPresent() && book.named(original.get().name(), false).isEmpty()) {
         book = book.with(number, _ -> original.get());
       }

@@ -60,18 +60,16 @@ public final class RestoreChanges {
     return isStale(volume)
         ? Optional.of(STALE)
         : unfinished(volume)
-            .map(
-                it ->
-                    switch (it.phase()) {
-                      case STANDBY -> "it is a standby; run 'ashlar backup promote' to use it";
-                      case DEMOTING, DEMOTED ->
-                          "it is demoted; 'ashlar backup demote --cancel' makes it usable again";
-                      case DRILL ->
-                          "it is the scratch volume of a restore drill, and will be deleted";
-                      case RESUMING -> "its demotion is being cancelled";
-                      case RESTORING, PROMOTING, TAKING_OVER, IMPORTING, DONE ->
-                          "its data is incomplete; 'ashlar backup restores' shows the progress";
-                    });
+            .map(it ->
+                switch (it.phase()) {
+                  case STANDBY -> "it is a standby; run 'ashlar backup promote' to use it";
+                  case DEMOTING, DEMOTED ->
+                      "it is demoted; 'ashlar backup demote --cancel' makes it usable again";
+                  case DRILL -> "it is the scratch volume of a restore drill, and will be deleted";
+                  case RESUMING -> "its demotion is being cancelled";
+                  case RESTORING, PROMOTING, TAKING_OVER, IMPORTING, DONE ->
+                      "its data is incomplete; 'ashlar backup restores' shows the progress";
+                });
   }
 
   /** Whether a drill has created the volume. Also true if its metadata was recovered. */
@@ -110,11 +108,10 @@ public final class RestoreChanges {
   /** Refuses with the {@link #obstacle}, if there is one. */
   public static void requireFinished(VolumeRecord volume) {
     obstacle(volume)
-        .ifPresent(
-            reason -> {
-              throw new RefusedException(
-                  Kind.WRONG_STATE, "volume %s cannot be used: %s", volume.displayName(), reason);
-            });
+        .ifPresent(reason -> {
+          throw new RefusedException(
+              Kind.WRONG_STATE, "volume %s cannot be used: %s", volume.displayName(), reason);
+        });
   }
 
   public static Restore of(VolumeRecord volume) {
@@ -204,9 +201,8 @@ public final class RestoreChanges {
     }
     return fallbackName(volume)
         .flatMap(name -> SnapshotChanges.taken(volume, name, false))
-        .map(
-            snapshot ->
-                with(released(volume).rollingBack(snapshot), restore.holding(restore.applied())))
+        .map(snapshot ->
+            with(released(volume).rollingBack(snapshot), restore.holding(restore.applied())))
         .orElseGet(() -> with(released(volume), restore.holding(Optional.empty())));
   }
 }

@@ -103,13 +103,10 @@ public record Rewind(
     return volume
         .rewind()
         .filter(Rewind::precedesRollback)
-        .map(
-            it ->
-                it.awaitsDecision(volume.id())
-                        && usedGeneration <= it.generation
-                        && !recovered.inUse()
-                    ? it
-                    : it.failed("the metadata store was restored"))
+        .map(it ->
+            it.awaitsDecision(volume.id()) && usedGeneration <= it.generation && !recovered.inUse()
+                ? it
+                : it.failed("the metadata store was restored"))
         .map(volume::withRewind)
         .orElse(volume);
   }
@@ -139,12 +136,11 @@ public record Rewind(
     return members.stream()
             .anyMatch(it -> isRollingBack(it) || it.rewind().orElseThrow().precedesRollback())
         && members.stream()
-            .allMatch(
-                it ->
-                    unfinished(it).isPresent()
-                        && safetySnapshotOf(it).isPresent()
-                        && !RecoveredRollback.isInDoubt(it)
-                        && (!it.membership().inUse() || RollbackJob.holds(it)));
+            .allMatch(it ->
+                unfinished(it).isPresent()
+                    && safetySnapshotOf(it).isPresent()
+                    && !RecoveredRollback.isInDoubt(it)
+                    && (!it.membership().inUse() || RollbackJob.holds(it)));
   }
 
   /** The volumes that have recorded the same rewind as this one, in the group's order. */

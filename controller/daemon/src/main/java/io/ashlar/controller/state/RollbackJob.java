@@ -50,11 +50,10 @@ public record RollbackJob(
     return isRunning(volume)
         ? failure
         : RecoveredRollback.obstacle(volume)
-            .or(
-                () ->
-                    Optional.of(
-                        "it runs when the volume is next mounted"
-                            + failure.map(it -> " (" + it + ")").orElse("")));
+            .or(() ->
+                Optional.of(
+                    "it runs when the volume is next mounted"
+                        + failure.map(it -> " (" + it + ")").orElse("")));
   }
 
   /** Takes the volume from the job, fencing it if need be. */

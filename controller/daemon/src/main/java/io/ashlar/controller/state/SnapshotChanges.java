@@ -135,14 +135,13 @@ public final class SnapshotChanges {
   public static VolumeRecord shown(VolumeRecord record, String group) {
     return inGroup(record, group)
         .filter(VolumeSnapshot::hidden)
-        .map(
-            snapshot -> {
-              String name = snapshot.name().substring(0, snapshot.name().lastIndexOf('#'));
-              return record.snapshots().named(name, false).isPresent()
-                  ? record
-                  : record.withSnapshots(
-                      record.snapshots().with(snapshot.number(), it -> it.shown(name)));
-            })
+        .map(snapshot -> {
+          String name = snapshot.name().substring(0, snapshot.name().lastIndexOf('#'));
+          return record.snapshots().named(name, false).isPresent()
+              ? record
+              : record.withSnapshots(
+                  record.snapshots().with(snapshot.number(), it -> it.shown(name)));
+        })
         .orElse(record);
   }
 

@@ -33,7 +33,7 @@ public final class SnapshotTerms {
 
   public static Set<String> of(VolumeId volume, SnapshotBook book) {
     if (book.all().isEmpty()) {
-      return Set.of();
+      return new HashSet<>();
     }
     Set<String> terms = new HashSet<>();
     String suffix = memberName("", volume);

@@ -336,13 +336,12 @@ public record VolumeRecord(
   public VolumeRecord from(ContentSource content, VolumeSnapshot info) {
     long settled = content.forCopies().settled();
     Membership above = membership.withEpoch(Version.epoch(settled)).withSettled(settled);
-    return with(
-        copy -> {
-          copy.membership = above;
-          copy.format = info.format();
-          copy.fsType = info.fsType();
-          copy.source = Optional.of(content);
-        });
+    return with(copy -> {
+      copy.membership = above;
+      copy.format = info.format();
+      copy.fsType = info.fsType();
+      copy.source = Optional.of(content);
+    });
   }
 
   /** Created and not being deleted: what users see. */
@@ -585,11 +584,10 @@ public record VolumeRecord(
   public VolumeRecord respecified(VolumeSpec next) {
     check(next.sizeBytes() >= spec.sizeBytes(), "%s can only grow", id);
     List<Long> all = replicas().stream().map(Member::replica).toList();
-    return with(
-        copy -> {
-          copy.spec = next;
-          copy.operations = operations.withExpanding(Optional.of(new Expanding(all)));
-        });
+    return with(copy -> {
+      copy.spec = next;
+      copy.operations = operations.withExpanding(Optional.of(new Expanding(all)));
+    });
   }
 
   /** These replicas have yet to be told; none: everybody was, the coordinator too. */
@@ -604,11 +602,10 @@ public record VolumeRecord(
   }
 
   public VolumeRecord withFormat(FormatState next, String nextFsType) {
-    return with(
-        copy -> {
-          copy.format = next;
-          copy.fsType = nextFsType;
-        });
+    return with(copy -> {
+      copy.format = next;
+      copy.fsType = nextFsType;
+    });
   }
 
   /** The same data key under another wrapping key. */
@@ -632,10 +629,9 @@ public record VolumeRecord(
     return withMembership(next)
         .withSnapshots(
             snapshots
-                .only(
-                    each ->
-                        membership.snapshot(each.number()).isEmpty()
-                            || next.snapshot(each.number()).isPresent())
+                .only(each ->
+                    membership.snapshot(each.number()).isEmpty()
+                        || next.snapshot(each.number()).isPresent())
                 // Blocks may have gone back to older versions, which a delta would miss.
                 .withBookmarks(List.of()))
         .withPublication(Optional.empty())

@@ -205,11 +205,10 @@ public record VolumeSpec(
     all.putAll(applied);
     Optional<String> uid =
         next.namespaceUid()
-            .or(
-                () ->
-                    claim
-                        .filter(it -> it.namespace().equals(next.namespace()))
-                        .flatMap(ClaimState::namespaceUid));
+            .or(() ->
+                claim
+                    .filter(it -> it.namespace().equals(next.namespace()))
+                    .flatMap(ClaimState::namespaceUid));
     return new VolumeSpec(
         name,
         sizeBytes,
@@ -229,7 +228,7 @@ public record VolumeSpec(
   /** One message for each setting that has no effect. */
   public List<String> warnings() {
     if (settings.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<String> warnings = new ArrayList<>();
     for (VolumeParameter ignored : VolumeParameter.with(VolumeParameter.Support.IGNORED)) {

@@ -24,12 +24,11 @@ final class AdoptionFindings {
     running.forEach((from, adoption) -> all.add(inProgress(nodes, from, adoption)));
     Offer.all(nodes).stream()
         .filter(it -> !running.containsKey(it.from()))
-        .forEach(
-            it ->
-                all.add(
-                    it.isViable()
-                        ? adoptable(it, exposed(nodes, it, volumes, name))
-                        : notAdoptable(it)));
+        .forEach(it ->
+            all.add(
+                it.isViable()
+                    ? adoptable(it, exposed(nodes, it, volumes, name))
+                    : notAdoptable(it)));
     return all;
   }
 
@@ -73,11 +72,10 @@ final class AdoptionFindings {
     return volumes.stream()
         .filter(VolumeRecord::exists)
         .filter(it -> DiskRegistry.dependsOnOriginals(it.membership(), offer.from(), offer.disks()))
-        .filter(
-            it ->
-                !offer.absent()
-                    || it.replicas().stream()
-                        .anyMatch(member -> nodes.observations().presence(member).isDefect()))
+        .filter(it ->
+            !offer.absent()
+                || it.replicas().stream()
+                    .anyMatch(member -> nodes.observations().presence(member).isDefect()))
         .map(it -> new Finding.Subject(it.id().value(), name.apply(it)))
         .toList();
   }

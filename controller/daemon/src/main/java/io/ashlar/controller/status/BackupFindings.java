@@ -137,15 +137,13 @@ final class BackupFindings {
     return targets(
         targets.list().stream()
             .filter(it -> it.value().available())
-            .flatMap(
-                it ->
-                    targets
-                        .imminentExpiry(it.key())
-                        .map(
-                            end ->
-                                "%s: the token in secret '%s' expires at %s"
-                                    .formatted(it.key(), it.value().spec().secret(), end))
-                        .stream())
+            .flatMap(it ->
+                targets
+                    .imminentExpiry(it.key())
+                    .map(end ->
+                        "%s: the token in secret '%s' expires at %s"
+                            .formatted(it.key(), it.value().spec().secret(), end))
+                    .stream())
             .toList(),
         FindingCode.BACKUP_CREDENTIALS_EXPIRING,
         "Backup targets whose SAS token expires soon",
@@ -156,14 +154,13 @@ final class BackupFindings {
       List<String> problems, FindingCode code, String what, String remedy) {
     return problems.stream()
         .findFirst()
-        .map(
-            first ->
-                new Finding(
-                    Finding.Severity.WARNING,
-                    code,
-                    "%s: %d. %s.".formatted(what, problems.size(), first),
-                    remedy,
-                    "ashlar backup target list"));
+        .map(first ->
+            new Finding(
+                Finding.Severity.WARNING,
+                code,
+                "%s: %d. %s.".formatted(what, problems.size(), first),
+                remedy,
+                "ashlar backup target list"));
   }
 
   /** Shares its code with the finding for damaged backups. */
@@ -171,33 +168,31 @@ final class BackupFindings {
     List<BackupRecord> damaged = backups.stream().filter(BackupRecord::damaged).toList();
     return damaged.stream()
         .max(Comparator.comparingLong(BackupRecord::createdMillis))
-        .map(
-            newest ->
-                new Finding(
-                        Finding.Severity.WARNING,
-                        FindingCode.BACKUP_FAILED,
-                        "Damaged backups, which cannot be restored: %d. The newest is '%s' of volume %s: %s."
-                            .formatted(
-                                damaged.size(),
-                                newest.manifest().name(),
-                                newest.manifest().volume().name(),
-                                newest.problem()),
-                        "Find out what changes objects in the target, such as a lifecycle rule."
-                            + " Make sure that each volume has a newer backup and delete the"
-                            + " damaged ones, or put the objects back and run 'ashlar backup"
-                            + " verify'.",
-                        "ashlar backup list")
-                    .offering(remedies.of(newest)));
+        .map(newest ->
+            new Finding(
+                    Finding.Severity.WARNING,
+                    FindingCode.BACKUP_FAILED,
+                    "Damaged backups, which cannot be restored: %d. The newest is '%s' of volume %s: %s."
+                        .formatted(
+                            damaged.size(),
+                            newest.manifest().name(),
+                            newest.manifest().volume().name(),
+                            newest.problem()),
+                    "Find out what changes objects in the target, such as a lifecycle rule."
+                        + " Make sure that each volume has a newer backup and delete the"
+                        + " damaged ones, or put the objects back and run 'ashlar backup"
+                        + " verify'.",
+                    "ashlar backup list")
+                .offering(remedies.of(newest)));
   }
 
   private static boolean isStalled(VolumeRecord volume) {
     return RestoreChanges.active(volume)
-        .filter(
-            it ->
-                !it.follows()
-                    && it.phase() != Restore.Phase.DRILL
-                    && it.attempt().keepsFailing()
-                    && !it.attempt().stuck())
+        .filter(it ->
+            !it.follows()
+                && it.phase() != Restore.Phase.DRILL
+                && it.attempt().keepsFailing()
+                && !it.attempt().stuck())
         .isPresent();
   }
 
@@ -238,10 +233,8 @@ final class BackupFindings {
     volumes.stream()
         .filter(
             it -> it.visible() && RestoreChanges.active(it).filter(Restore::demoted).isPresent())
-        .forEach(
-            it ->
-                found.put(
-                    subject(it), "the target has no backup yet of a volume that has taken over"));
+        .forEach(it ->
+            found.put(subject(it), "the target has no backup yet of a volume that has taken over"));
     return named(
         found,
         FindingCode.VOLUME_DEMOTED,
@@ -271,17 +264,16 @@ final class BackupFindings {
       String remedy,
       String command) {
     return Optional.ofNullable(found.firstEntry())
-        .map(
-            first ->
-                new Finding(
-                    Finding.Severity.WARNING,
-                    code,
-                    "%s: %d. %s: %s."
-                        .formatted(what, found.size(), first.getKey().name(), first.getValue()),
-                    remedy,
-                    command,
-                    found.keySet().stream().toList(),
-                    found.size()));
+        .map(first ->
+            new Finding(
+                Finding.Severity.WARNING,
+                code,
+                "%s: %d. %s: %s."
+                    .formatted(what, found.size(), first.getKey().name(), first.getValue()),
+                remedy,
+                command,
+                found.keySet().stream().toList(),
+                found.size()));
   }
 
   /** With the actions for the first of them that has any. */
@@ -294,19 +286,18 @@ final class BackupFindings {
       Function<T, List<Action>> actions) {
     return Optional.of(all.stream().filter(bad).toList())
         .filter(found -> !found.isEmpty())
-        .map(
-            found ->
-                new Finding(
-                        Finding.Severity.WARNING,
-                        code,
-                        what + ": " + found.size() + ".",
-                        "The message of each gives the cause.",
-                        command)
-                    .offering(
-                        found.stream()
-                            .map(actions)
-                            .filter(it -> !it.isEmpty())
-                            .findFirst()
-                            .orElse(List.of())));
+        .map(found ->
+            new Finding(
+                    Finding.Severity.WARNING,
+                    code,
+                    what + ": " + found.size() + ".",
+                    "The message of each gives the cause.",
+                    command)
+                .offering(
+                    found.stream()
+                        .map(actions)
+                        .filter(it -> !it.isEmpty())
+                        .findFirst()
+                        .orElse(List.of())));
   }
 }

@@ -86,16 +86,15 @@ public record Checklist(List<Item> items) {
                     it -> it.replicas < 2,
                     "with a single replica",
                     "Run 'ashlar volume replicate --all'.")
-                .or(
-                    () ->
-                        rules.lacking(
-                            "replicas",
-                            Volume::raisable,
-                            "that can acknowledge a write on one node, although a third copy would"
-                                + " fit",
-                            "Run 'ashlar volume replicate --all --replicas auto'. If their"
-                                + " StorageClass sets ashlar.io/replicas, delete it and create it"
-                                + " again without that parameter; its volumes are unaffected."))
+                .or(() ->
+                    rules.lacking(
+                        "replicas",
+                        Volume::raisable,
+                        "that can acknowledge a write on one node, although a third copy would"
+                            + " fit",
+                        "Run 'ashlar volume replicate --all --replicas auto'. If their"
+                            + " StorageClass sets ashlar.io/replicas, delete it and create it"
+                            + " again without that parameter; its volumes are unaffected."))
                 .orElse(passed("replicas", "Every volume is set to two or more replicas.")),
             rules
                 .reported(

@@ -27,12 +27,11 @@ record CrashFindings(
     observations
         .quarantines()
         .all()
-        .forEach(
-            (node, crashes) -> {
-              if (reachable.test(node)) {
-                crashes.forEach(crash -> all.add(quarantine(node, crash)));
-              }
-            });
+        .forEach((node, crashes) -> {
+          if (reachable.test(node)) {
+            crashes.forEach(crash -> all.add(quarantine(node, crash)));
+          }
+        });
     for (VolumeRecord record : records) {
       RecordValidation.violation(record).ifPresent(it -> all.add(invalid(record, it)));
     }

@@ -15,12 +15,11 @@ final class DeclaredDiskFindings {
   static List<Finding> of(NodeDirectory nodes) {
     return nodes.all().stream()
         .filter(NodeStatus::reachable)
-        .flatMap(
-            node ->
-                nodes.disks().lastReport(node.id()).stream()
-                    .map(NodeDiskReport::getDeclarationProblem)
-                    .filter(it -> !it.isEmpty())
-                    .map(it -> notAdded(node.id(), it)))
+        .flatMap(node ->
+            nodes.disks().lastReport(node.id()).stream()
+                .map(NodeDiskReport::getDeclarationProblem)
+                .filter(it -> !it.isEmpty())
+                .map(it -> notAdded(node.id(), it)))
         .toList();
   }
 

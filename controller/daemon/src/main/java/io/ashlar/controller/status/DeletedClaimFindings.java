@@ -116,12 +116,11 @@ public record DeletedClaimFindings(
     List<Recreated> found = new ArrayList<>();
     claims
         .bound()
-        .forEach(
-            (id, claim) -> {
-              if (inTrash.contains(claim.qualifiedName())) {
-                recreated(id, claim, visible).ifPresent(found::add);
-              }
-            });
+        .forEach((id, claim) -> {
+          if (inTrash.contains(claim.qualifiedName())) {
+            recreated(id, claim, visible).ifPresent(found::add);
+          }
+        });
     found.sort(Comparator.comparing(it -> it.claim().qualifiedName()));
     return found;
   }

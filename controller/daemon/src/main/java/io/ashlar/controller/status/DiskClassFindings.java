@@ -118,14 +118,13 @@ final class DiskClassFindings {
         .collect(Collectors.groupingBy(PoolState::name, TreeMap::new, Collectors.toList()))
         .entrySet()
         .stream()
-        .map(
-            it ->
-                new Status.ClassCapacity(
-                    it.getKey(),
-                    it.getValue().size(),
-                    it.getValue().stream().mapToLong(PoolState::totalBytes).sum(),
-                    it.getValue().stream().mapToLong(PoolState::freeBytes).sum(),
-                    provisioned.getOrDefault(it.getKey(), 0L)))
+        .map(it ->
+            new Status.ClassCapacity(
+                it.getKey(),
+                it.getValue().size(),
+                it.getValue().stream().mapToLong(PoolState::totalBytes).sum(),
+                it.getValue().stream().mapToLong(PoolState::freeBytes).sum(),
+                provisioned.getOrDefault(it.getKey(), 0L)))
         .toList();
   }
 }

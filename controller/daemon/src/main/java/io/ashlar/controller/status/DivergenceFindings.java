@@ -32,12 +32,11 @@ final class DivergenceFindings {
   List<Finding> forTenant(List<VolumeRecord> records) {
     return records.stream()
         .filter(Comparison::differs)
-        .map(
-            it ->
-                finding(
-                    it,
-                    "Stop the workload, and ask a storage administrator. For details:",
-                    "ashlar volume get " + it.id()))
+        .map(it ->
+            finding(
+                it,
+                "Stop the workload, and ask a storage administrator. For details:",
+                "ashlar volume get " + it.id()))
         .toList();
   }
 

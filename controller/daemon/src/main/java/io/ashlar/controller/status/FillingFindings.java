@@ -33,22 +33,19 @@ final class FillingFindings {
             .map(Disk::getPool)
             .collect(Collectors.toSet());
     return inUse.stream()
-        .filter(
-            it ->
-                percent(it) >= PoolUsage.ALMOST_FULL.percent()
-                    && poolsWithSpace.contains(it.getPool()))
-        .map(
-            it ->
-                new Finding(
-                        Finding.Severity.WARNING,
-                        FindingCode.DISK_FULL,
-                        "Disk %s of node %s is %d%% full. Volumes with a shard on it stop accepting writes when it is full."
-                            .formatted(it.getPath(), node, percent(it)),
-                        "Shards move to the pool's other disks if they fit there, unless"
-                            + " --balance-rate is 0. Otherwise grow this disk, or add a larger"
-                            + " one.",
-                        "ashlar disk list --node " + node)
-                    .offering(Findings.addDiskLike(node, it)))
+        .filter(it ->
+            percent(it) >= PoolUsage.ALMOST_FULL.percent() && poolsWithSpace.contains(it.getPool()))
+        .map(it ->
+            new Finding(
+                    Finding.Severity.WARNING,
+                    FindingCode.DISK_FULL,
+                    "Disk %s of node %s is %d%% full. Volumes with a shard on it stop accepting writes when it is full."
+                        .formatted(it.getPath(), node, percent(it)),
+                    "Shards move to the pool's other disks if they fit there, unless"
+                        + " --balance-rate is 0. Otherwise grow this disk, or add a larger"
+                        + " one.",
+                    "ashlar disk list --node " + node)
+                .offering(Findings.addDiskLike(node, it)))
         .toList();
   }
 

@@ -110,11 +110,10 @@ record HistoryFindings(
                 "Volumes whose rollback is not finished",
                 it ->
                     RollbackJob.blockingReason(it)
-                        .filter(
-                            _ ->
-                                it.visible()
-                                    && (it.rollbackJob().isPresent()
-                                        || RecoveredRollback.isInDoubt(it))),
+                        .filter(_ ->
+                            it.visible()
+                                && (it.rollbackJob().isPresent()
+                                    || RecoveredRollback.isInDoubt(it))),
                 "Remove the cause, or start the volume's pod if only that has the key. Until then"
                     + " it gets no snapshots or backups.",
                 "get"))
@@ -152,26 +151,22 @@ record HistoryFindings(
       String remedy,
       String verb) {
     SequencedMap<Finding.Subject, String> found = new LinkedHashMap<>();
-    volumes.forEach(
-        volume ->
-            problem
-                .apply(volume)
-                .ifPresent(
-                    it ->
-                        found.put(
-                            new Finding.Subject(volume.id().value(), name.apply(volume)), it)));
+    volumes.forEach(volume ->
+        problem
+            .apply(volume)
+            .ifPresent(
+                it -> found.put(new Finding.Subject(volume.id().value(), name.apply(volume)), it)));
     return Optional.ofNullable(found.firstEntry())
-        .map(
-            first ->
-                new Finding(
-                    severity,
-                    code,
-                    "%s: %d. %s: %s."
-                        .formatted(what, found.size(), first.getKey().name(), first.getValue()),
-                    remedy,
-                    "ashlar volume %s %s".formatted(verb, first.getKey().id()),
-                    List.copyOf(found.keySet()),
-                    found.size()));
+        .map(first ->
+            new Finding(
+                severity,
+                code,
+                "%s: %d. %s: %s."
+                    .formatted(what, found.size(), first.getKey().name(), first.getValue()),
+                remedy,
+                "ashlar volume %s %s".formatted(verb, first.getKey().id()),
+                List.copyOf(found.keySet()),
+                found.size()));
   }
 
   private Optional<Finding> reduced(Versioned<ScheduleRecord> schedule) {
@@ -181,16 +176,15 @@ record HistoryFindings(
         .value()
         .retention()
         .filter(_ -> count > 0)
-        .map(
-            it ->
-                new Finding(
-                    Finding.Severity.WARNING,
-                    FindingCode.RETENTION_REDUCED,
-                    "Restore points that schedule %s no longer keeps, and deletes after %s: %d."
-                        .formatted(
-                            schedule.key(), Instant.ofEpochSecond(it.endMillis(now) / 1000), count),
-                    "%s To delete them now, run 'ashlar schedule expire %s'."
-                        .formatted(it.remedy(), schedule.key()),
-                    "ashlar schedule expiring " + schedule.key()));
+        .map(it ->
+            new Finding(
+                Finding.Severity.WARNING,
+                FindingCode.RETENTION_REDUCED,
+                "Restore points that schedule %s no longer keeps, and deletes after %s: %d."
+                    .formatted(
+                        schedule.key(), Instant.ofEpochSecond(it.endMillis(now) / 1000), count),
+                "%s To delete them now, run 'ashlar schedule expire %s'."
+                    .formatted(it.remedy(), schedule.key()),
+                "ashlar schedule expiring " + schedule.key()));
   }
 }

@@ -31,14 +31,13 @@ final class MemberFindings {
       }
     }
     List<Finding> findings = new ArrayList<>();
-    sites.forEach(
-        (site, volumes) -> {
-          List<VolumeRecord> crowded =
-              volumes.stream().filter(it -> hasAmong(volumes, it, Relation.PEER)).toList();
-          if (!crowded.isEmpty()) {
-            findings.add(finding(site.node(), crowded, name));
-          }
-        });
+    sites.forEach((site, volumes) -> {
+      List<VolumeRecord> crowded =
+          volumes.stream().filter(it -> hasAmong(volumes, it, Relation.PEER)).toList();
+      if (!crowded.isEmpty()) {
+        findings.add(finding(site.node(), crowded, name));
+      }
+    });
     return findings;
   }
 

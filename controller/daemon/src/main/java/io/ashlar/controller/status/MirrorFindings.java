@@ -19,15 +19,14 @@ final class MirrorFindings {
   private static Optional<Finding> stuck(MirrorStatus status) {
     return Optional.of(status.mirror())
         .filter(it -> it.stuck())
-        .map(
-            it ->
-                new Finding(
-                    Finding.Severity.WARNING,
-                    FindingCode.MIRROR_STUCK,
-                    "Mirror %s needs attention: %s.".formatted(status.name(), it.message()),
-                    "Fix the cause. The mirror then continues by itself, also with a change of its"
-                        + " role.",
-                    "ashlar mirror get " + status.name()));
+        .map(it ->
+            new Finding(
+                Finding.Severity.WARNING,
+                FindingCode.MIRROR_STUCK,
+                "Mirror %s needs attention: %s.".formatted(status.name(), it.message()),
+                "Fix the cause. The mirror then continues by itself, also with a change of its"
+                    + " role.",
+                "ashlar mirror get " + status.name()));
   }
 
   private static Optional<Finding> lagging(MirrorStatus status) {
@@ -35,15 +34,14 @@ final class MirrorFindings {
         .mirror()
         .held()
         .filter(_ -> status.overdue().isPositive())
-        .map(
-            it ->
-                new Finding(
-                    Finding.Severity.WARNING,
-                    FindingCode.MIRROR_LAGGING,
-                    "Mirror %s holds the data of %s, which is older than its source's backup interval explains."
-                        .formatted(status.name(), Instant.ofEpochSecond(it.millis() / 1000)),
-                    "Check the source's schedule and the target. If the source is lost, run 'ashlar mirror promote %s'."
-                        .formatted(status.name()),
-                    "ashlar mirror get " + status.name()));
+        .map(it ->
+            new Finding(
+                Finding.Severity.WARNING,
+                FindingCode.MIRROR_LAGGING,
+                "Mirror %s holds the data of %s, which is older than its source's backup interval explains."
+                    .formatted(status.name(), Instant.ofEpochSecond(it.millis() / 1000)),
+                "Check the source's schedule and the target. If the source is lost, run 'ashlar mirror promote %s'."
+                    .formatted(status.name()),
+                "ashlar mirror get " + status.name()));
   }
 }

@@ -67,11 +67,10 @@ final class NetworkFindings {
     // A witness often has no link to the storage network, and needs none.
     Map<Boolean, List<NodeStatus>> byNeed =
         nodes.stream()
-            .filter(
-                it ->
-                    !network.links().faultyPeers(it.id()).isEmpty()
-                        || network.isCutOff(it.id())
-                        || network.missingNetwork(it.id()).isPresent())
+            .filter(it ->
+                !network.links().faultyPeers(it.id()).isEmpty()
+                    || network.isCutOff(it.id())
+                    || network.missingNetwork(it.id()).isPresent())
             .collect(
                 Collectors.partitioningBy(it -> !it.computeOnly() || usesVolumes.test(it.id())));
     List<NodeStatus> affected = byNeed.get(true);
@@ -90,33 +89,31 @@ final class NetworkFindings {
     List<NodeStatus> cutOff = culprits(affected, true);
     return cutOff.stream()
         .findFirst()
-        .map(
-            first ->
-                new Finding(
-                    Severity.WARNING,
-                    FindingCode.STORAGE_NETWORK_DOWN,
-                    "Cut off from the storage network, but sending heartbeats: %s."
-                        .formatted(list(cutOff.stream().map(this::withEvidence))),
-                    advice(cutOff, "Check the link, routes and firewall of that address.")
-                        + CONSEQUENCES,
-                    "ashlar node get " + first.id()));
+        .map(first ->
+            new Finding(
+                Severity.WARNING,
+                FindingCode.STORAGE_NETWORK_DOWN,
+                "Cut off from the storage network, but sending heartbeats: %s."
+                    .formatted(list(cutOff.stream().map(this::withEvidence))),
+                advice(cutOff, "Check the link, routes and firewall of that address.")
+                    + CONSEQUENCES,
+                "ashlar node get " + first.id()));
   }
 
   private Optional<Finding> unreliable(List<NodeStatus> affected) {
     List<NodeStatus> unreliable = culprits(affected, false);
     return unreliable.stream()
         .findFirst()
-        .map(
-            first ->
-                new Finding(
-                    Severity.WARNING,
-                    FindingCode.LINK_UNRELIABLE,
-                    "The link to the storage network is unreliable at %s."
-                        .formatted(list(unreliable.stream().map(this::withEvidence))),
-                    "Check the node's cable, network interface and switch port, and move pods with"
-                        + " volumes off it."
-                        + CONSEQUENCES,
-                    "ashlar node get " + first.id()));
+        .map(first ->
+            new Finding(
+                Severity.WARNING,
+                FindingCode.LINK_UNRELIABLE,
+                "The link to the storage network is unreliable at %s."
+                    .formatted(list(unreliable.stream().map(this::withEvidence))),
+                "Check the node's cable, network interface and switch port, and move pods with"
+                    + " volumes off it."
+                    + CONSEQUENCES,
+                "ashlar node get " + first.id()));
   }
 
   private List<NodeStatus> culprits(List<NodeStatus> affected, boolean broken) {
@@ -138,12 +135,11 @@ final class NetworkFindings {
             withAddress(node),
             list(
                 links.faultyPeers(node.id()).stream()
-                    .map(
-                        peer ->
-                            "to "
-                                + peer
-                                + ": "
-                                + links.between(node.id(), peer).orElseThrow().evidence())));
+                    .map(peer ->
+                        "to "
+                            + peer
+                            + ": "
+                            + links.between(node.id(), peer).orElseThrow().evidence())));
   }
 
   private String advice(List<NodeStatus> affected, String otherwise) {
@@ -179,16 +175,15 @@ final class NetworkFindings {
     for (NodeId from : new TreeSet<>(byId.keySet())) {
       links
           .reportedBy(from)
-          .forEach(
-              (to, link) -> {
-                if (link.isFaulty()
-                    && link.isBroken() == broken
-                    && byId.containsKey(to)
-                    && pairs.add(Set.of(from, to))) {
-                  found.add(
-                      "%s to %s [%s]".formatted(from, withAddress(byId.get(to)), link.evidence()));
-                }
-              });
+          .forEach((to, link) -> {
+            if (link.isFaulty()
+                && link.isBroken() == broken
+                && byId.containsKey(to)
+                && pairs.add(Set.of(from, to))) {
+              found.add(
+                  "%s to %s [%s]".formatted(from, withAddress(byId.get(to)), link.evidence()));
+            }
+          });
     }
     return found;
   }
@@ -196,15 +191,14 @@ final class NetworkFindings {
   private Optional<Finding> unreliableLinks(List<NodeStatus> affected) {
     return Optional.of(unexplained(affected, false))
         .filter(links -> !links.isEmpty())
-        .map(
-            links ->
-                new Finding(
-                    Severity.WARNING,
-                    FindingCode.LINK_UNRELIABLE,
-                    "The storage network is unreliable from %s.".formatted(list(links.stream())),
-                    "No single node explains it. Check the switches and routes between these"
-                        + " nodes.",
-                    "ashlar node list"));
+        .map(links ->
+            new Finding(
+                Severity.WARNING,
+                FindingCode.LINK_UNRELIABLE,
+                "The storage network is unreliable from %s.".formatted(list(links.stream())),
+                "No single node explains it. Check the switches and routes between these"
+                    + " nodes.",
+                "ashlar node list"));
   }
 
   private Optional<Finding> brokenLinks(List<NodeStatus> affected) {
@@ -230,41 +224,38 @@ final class NetworkFindings {
         affected.stream().filter(it -> network.missingNetwork(it.id()).isPresent()).toList();
     return missing.stream()
         .findFirst()
-        .map(
-            first ->
-                new Finding(
-                    Severity.WARNING,
-                    FindingCode.STORAGE_ADDRESS_MISSING,
-                    "No address matches the storage network '%s' on %s."
-                        .formatted(
-                            network.missingNetwork(first.id()).orElse(""),
-                            list(missing.stream().map(NetworkFindings::withAddress))),
-                    "The address in parentheses is in use instead. Configure the interface, which"
-                        + " the node notices by itself, or correct node.storageNetwork"
-                        + " (--storage-network).",
-                    "ashlar node get " + first.id()));
+        .map(first ->
+            new Finding(
+                Severity.WARNING,
+                FindingCode.STORAGE_ADDRESS_MISSING,
+                "No address matches the storage network '%s' on %s."
+                    .formatted(
+                        network.missingNetwork(first.id()).orElse(""),
+                        list(missing.stream().map(NetworkFindings::withAddress))),
+                "The address in parentheses is in use instead. Configure the interface, which"
+                    + " the node notices by itself, or correct node.storageNetwork"
+                    + " (--storage-network).",
+                "ashlar node get " + first.id()));
   }
 
   private Optional<Finding> idle(List<NodeStatus> affected) {
     List<NodeId> unable =
         affected.stream()
             .map(NodeStatus::id)
-            .filter(
-                it ->
-                    network.brokenLinks().getOrDefault(it, Collections.emptySortedSet()).stream()
-                        .anyMatch(to -> !network.isCutOff(to)))
+            .filter(it ->
+                network.brokenLinks().getOrDefault(it, Collections.emptySortedSet()).stream()
+                    .anyMatch(to -> !network.isCutOff(to)))
             .toList();
     return unable.stream()
         .findFirst()
-        .map(
-            first ->
-                new Finding(
-                    Severity.INFO,
-                    FindingCode.COMPUTE_NODE_CUT_OFF,
-                    "Compute-only nodes cannot reach the storage network: %s."
-                        .formatted(list(unable.stream().map(NodeId::value))),
-                    "No action is needed unless pods there are to use volumes.",
-                    "ashlar node get " + first));
+        .map(first ->
+            new Finding(
+                Severity.INFO,
+                FindingCode.COMPUTE_NODE_CUT_OFF,
+                "Compute-only nodes cannot reach the storage network: %s."
+                    .formatted(list(unable.stream().map(NodeId::value))),
+                "No action is needed unless pods there are to use volumes.",
+                "ashlar node get " + first));
   }
 
   Impact on(VolumeRecord volume) {
@@ -286,9 +277,8 @@ final class NetworkFindings {
     return members.stream()
             .filter(it -> !it.inSync() && !it.leaving())
             .map(Member::node)
-            .anyMatch(
-                target ->
-                    sources.stream().anyMatch(source -> network.links().isFaulty(source, target)))
+            .anyMatch(target ->
+                sources.stream().anyMatch(source -> network.links().isFaulty(source, target)))
         ? Impact.DEGRADED
         : Impact.NONE;
   }

@@ -46,11 +46,10 @@ final class RecoveredSnapshotFindings {
     List<ReplicaUsage> replicas =
         volumes.stream()
             .map(volume -> volume.id().value())
-            .flatMap(
-                id ->
-                    stats.stream()
-                        .filter(node -> node.containsReplicas(id))
-                        .map(node -> node.getReplicasOrThrow(id)))
+            .flatMap(id ->
+                stats.stream()
+                    .filter(node -> node.containsReplicas(id))
+                    .map(node -> node.getReplicasOrThrow(id)))
             .toList();
     long bytes = replicas.stream().mapToLong(ReplicaUsage::getSnapshotBytes).sum();
     return replicas.isEmpty()

@@ -101,18 +101,17 @@ final class SpaceFindings {
   private Optional<Finding> rebuildsWithoutNode() {
     return Optional.of(volumes(Outcome.NO_NODE).filter(this::hasUnreachableReplica).toList())
         .filter(volumes -> !volumes.isEmpty())
-        .map(
-            volumes ->
-                about(
-                    volumes,
-                    FindingCode.REBUILD_NEEDS_NODE,
-                    "The replicas of %s cannot be rebuilt: no other node is eligible."
-                        .formatted(volumeCount(volumes.size())),
-                    "Bring the unreachable node back. Otherwise add or uncordon a node"
-                        + withClass(volumes)
-                        + " that"
-                        + " satisfies the placement rules and the provisioning limit.",
-                    "ashlar node list"));
+        .map(volumes ->
+            about(
+                volumes,
+                FindingCode.REBUILD_NEEDS_NODE,
+                "The replicas of %s cannot be rebuilt: no other node is eligible."
+                    .formatted(volumeCount(volumes.size())),
+                "Bring the unreachable node back. Otherwise add or uncordon a node"
+                    + withClass(volumes)
+                    + " that"
+                    + " satisfies the placement rules and the provisioning limit.",
+                "ashlar node list"));
   }
 
   private Optional<Finding> resyncsWithoutSpace() {
@@ -148,12 +147,10 @@ final class SpaceFindings {
     }
     List<VolumeRecord> volumes =
         Stream.concat(volumes(Outcome.NO_SPACE), volumes(Outcome.NO_NODE))
-            .filter(
-                it ->
-                    it.membership().members().stream()
-                        .anyMatch(
-                            member ->
-                                member.node().equals(node.id()) && (draining || member.leaving())))
+            .filter(it ->
+                it.membership().members().stream()
+                    .anyMatch(member ->
+                        member.node().equals(node.id()) && (draining || member.leaving())))
             .toList();
     if (volumes.isEmpty()) {
       return Optional.empty();
@@ -201,37 +198,35 @@ final class SpaceFindings {
             .toList();
     return worstFirst.stream()
         .findFirst()
-        .map(
-            worst ->
-                new Finding(
-                    Severity.WARNING,
-                    FindingCode.NO_SPACE_TO_REBUILD,
-                    "The loss of %s could not be rebuilt: without %s, the other nodes lack %s for %s."
-                        .formatted(
-                            anyOf(kind, worstFirst),
-                            worst.name(),
-                            ByteSizes.roundedUp(worst.missingBytes()),
-                            volumeCount(worst.withoutSpace())),
-                    ADD_SPACE
-                        + ". Otherwise those volumes stay degraded until the "
-                        + kind
-                        + " returns.",
-                    "ashlar node list"));
+        .map(worst ->
+            new Finding(
+                Severity.WARNING,
+                FindingCode.NO_SPACE_TO_REBUILD,
+                "The loss of %s could not be rebuilt: without %s, the other nodes lack %s for %s."
+                    .formatted(
+                        anyOf(kind, worstFirst),
+                        worst.name(),
+                        ByteSizes.roundedUp(worst.missingBytes()),
+                        volumeCount(worst.withoutSpace())),
+                ADD_SPACE
+                    + ". Otherwise those volumes stay degraded until the "
+                    + kind
+                    + " returns.",
+                "ashlar node list"));
   }
 
   /** Not a warning: a cluster with as many nodes as replicas is a legitimate choice. */
   private static Optional<Finding> lossWithoutNode(String kind, List<Loss> losses) {
     return Optional.of(losses.stream().filter(it -> it.withoutNode() > 0).toList())
         .filter(affected -> !affected.isEmpty())
-        .map(
-            affected ->
-                new Finding(
-                    Severity.INFO,
-                    FindingCode.NO_SPARE_NODE,
-                    "The loss of %s could not be rebuilt: some volumes have no other eligible node."
-                        .formatted(anyOf(kind, affected)),
-                    "They would stay degraded until the " + kind + " returns, or a node is added.",
-                    "ashlar node list"));
+        .map(affected ->
+            new Finding(
+                Severity.INFO,
+                FindingCode.NO_SPARE_NODE,
+                "The loss of %s could not be rebuilt: some volumes have no other eligible node."
+                    .formatted(anyOf(kind, affected)),
+                "They would stay degraded until the " + kind + " returns, or a node is added.",
+                "ashlar node list"));
   }
 
   private Stream<VolumeRecord> volumes(Outcome outcome) {

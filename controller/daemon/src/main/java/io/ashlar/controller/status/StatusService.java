@@ -162,13 +162,11 @@ public final class StatusService {
     findings.addAll(
         OperationFindings.of(
             stalled.get().stream()
-                .filter(
-                    operation ->
-                        operation.holdsPods()
-                            && operation.volumes().stream()
-                                .allMatch(
-                                    it ->
-                                        cluster.cachedVolume(it.id()).filter(visible).isPresent()))
+                .filter(operation ->
+                    operation.holdsPods()
+                        && operation.volumes().stream()
+                            .allMatch(
+                                it -> cluster.cachedVolume(it.id()).filter(visible).isPresent()))
                 .toList()));
     findings.sort(Comparator.comparing(Finding::severity));
     Severity worst = worst(findings);
@@ -283,10 +281,9 @@ public final class StatusService {
             .filter(name -> name.startsWith(BackupRecord.SNAPSHOT_PREFIX))
             .collect(Collectors.toSet());
     return volume.snapshots().all().stream()
-        .allMatch(
-            it ->
-                (it.isGoing() || backedUp.contains(it.name()))
-                    && !cluster.isNeeded(volume, it.number()));
+        .allMatch(it ->
+            (it.isGoing() || backedUp.contains(it.name()))
+                && !cluster.isNeeded(volume, it.number()));
   }
 
   private boolean isRefused(NodeId node) {
@@ -306,7 +303,7 @@ public final class StatusService {
         findings.removeIf(it -> it.kind() == FindingCode.NODE_CORDONED);
         findings.add(NodePoolFindings.ofDeletedNode(node.id()));
       }
-      return findings;
+      return List.copyOf(findings);
     }
     if (deleted) {
       return List.of(UnreachableNodeFindings.ofDeleted(node.id()));
@@ -355,17 +352,16 @@ public final class StatusService {
     all.addAll(OperationFindings.of(stalled.get()));
     sources.forEach(it -> all.addAll(it.get()));
     all.addAll(NodePoolFindings.of(nodes, unguarded.get(), this::holdsReplicas));
-    samples.forEach(
-        (node, sample) -> {
-          sample.getDisksList().stream()
-              .filter(disk -> !cluster.nodes().observations().quarantines().explains(node, disk))
-              .forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add));
-          all.addAll(FillingFindings.ofDisks(node, sample.getDisksList()));
-          FillingFindings.ofHost(node, sample.getDisksList()).ifPresent(all::add);
-          Findings.ofFrontEnd(node, sample.getFrontEnd(), sample.getFrontEndWarning())
-              .ifPresent(all::add);
-          Findings.ofMapCache(node, sample.getMapCacheAdvice()).ifPresent(all::add);
-        });
+    samples.forEach((node, sample) -> {
+      sample.getDisksList().stream()
+          .filter(disk -> !cluster.nodes().observations().quarantines().explains(node, disk))
+          .forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add));
+      all.addAll(FillingFindings.ofDisks(node, sample.getDisksList()));
+      FillingFindings.ofHost(node, sample.getDisksList()).ifPresent(all::add);
+      Findings.ofFrontEnd(node, sample.getFrontEnd(), sample.getFrontEndWarning())
+          .ifPresent(all::add);
+      Findings.ofMapCache(node, sample.getMapCacheAdvice()).ifPresent(all::add);
+    });
     all.addAll(
         VolumeFindings.of(volumes, nodes.stream().filter(it -> !it.computeOnly()).count() == 1));
     all.addAll(ManifestFindings.of(records, name));
@@ -413,10 +409,9 @@ public final class StatusService {
 
   private String summary(List<Finding> findings, List<VolumeFindings.Volume> volumes) {
     if (volumes.stream()
-        .anyMatch(
-            it ->
-                it.health().has(VolumeFault.Kind.DATA_LOST)
-                    && !it.causes().contains(VolumeFindings.Cause.ABSENT_POOL))) {
+        .anyMatch(it ->
+            it.health().has(VolumeFault.Kind.DATA_LOST)
+                && !it.causes().contains(VolumeFindings.Cause.ABSENT_POOL))) {
       return "Data was lost.";
     }
     if (findings.stream().anyMatch(it -> it.kind() == FindingCode.SPLIT_BRAIN)) {
@@ -441,10 +436,9 @@ public final class StatusService {
       return "The state of the replicas is not known yet.";
     }
     if (volumes.stream()
-        .anyMatch(
-            it ->
-                it.health().available() < it.health().copies()
-                    || it.health().has(VolumeFault.Kind.STALLED))) {
+        .anyMatch(it ->
+            it.health().available() < it.health().copies()
+                || it.health().has(VolumeFault.Kind.STALLED))) {
       return "Data redundancy is reduced.";
     }
     if (volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.CORRUPT_BLOCKS))) {
@@ -454,10 +448,8 @@ public final class StatusService {
       return "All replicas are in sync, but some blocks were lost.";
     }
     if (findings.stream()
-        .anyMatch(
-            it ->
-                it.kind() == FindingCode.CLAIM_DELETED
-                    || it.kind() == FindingCode.CLAIM_RECREATED)) {
+        .anyMatch(it ->
+            it.kind() == FindingCode.CLAIM_DELETED || it.kind() == FindingCode.CLAIM_RECREATED)) {
       return "The data of deleted claims is at risk.";
     }
     if (findings.stream().anyMatch(it -> it.kind() == FindingCode.POD_LACKS_VOLUME)) {

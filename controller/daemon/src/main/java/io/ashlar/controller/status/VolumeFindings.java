@@ -381,19 +381,18 @@ final class VolumeFindings {
   /** A tenant can run none of the commands that fix a problem. */
   static List<Finding> forTenant(List<Volume> volumes) {
     return of(volumes).stream()
-        .map(
-            it ->
-                Stream.of("ashlar volume get ", "ashlar volume diagnose ")
-                        .anyMatch(it.command()::startsWith)
-                    ? it
-                    : new Finding(
-                        it.severity(),
-                        it.kind(),
-                        it.message(),
-                        "Ask a storage administrator. For details:",
-                        INSPECT.replace("VOLUME", shellWord(it.volumes().getFirst())),
-                        it.volumes(),
-                        it.volumeCount()))
+        .map(it ->
+            Stream.of("ashlar volume get ", "ashlar volume diagnose ")
+                    .anyMatch(it.command()::startsWith)
+                ? it
+                : new Finding(
+                    it.severity(),
+                    it.kind(),
+                    it.message(),
+                    "Ask a storage administrator. For details:",
+                    INSPECT.replace("VOLUME", shellWord(it.volumes().getFirst())),
+                    it.volumes(),
+                    it.volumeCount()))
         .toList();
   }
 
@@ -401,13 +400,11 @@ final class VolumeFindings {
     Map<Optional<Rule>, List<Volume>> groups =
         volumes.stream()
             .collect(
-                Collectors.groupingBy(
-                    volume ->
-                        RULES.stream().filter(rule -> rule.matches().test(volume)).findFirst()));
+                Collectors.groupingBy(volume ->
+                    RULES.stream().filter(rule -> rule.matches().test(volume)).findFirst()));
     return RULES.stream()
-        .flatMap(
-            rule ->
-                Stream.ofNullable(groups.get(Optional.of(rule))).map(group -> finding(rule, group)))
+        .flatMap(rule ->
+            Stream.ofNullable(groups.get(Optional.of(rule))).map(group -> finding(rule, group)))
         .toList();
   }
 
@@ -422,13 +419,12 @@ final class VolumeFindings {
         subject + rule.problem() + ".",
         rule.remedy(),
         Stream.of(rule.command().split(" "))
-            .map(
-                word ->
-                    switch (word) {
-                      case "VOLUME" -> shellWord(first.subject());
-                      case "NODE" -> first.assessed().promotable().orElseThrow().value();
-                      default -> word;
-                    })
+            .map(word ->
+                switch (word) {
+                  case "VOLUME" -> shellWord(first.subject());
+                  case "NODE" -> first.assessed().promotable().orElseThrow().value();
+                  default -> word;
+                })
             .collect(Collectors.joining(" ")),
         listed.stream().map(Volume::subject).toList(),
         volumes.size());

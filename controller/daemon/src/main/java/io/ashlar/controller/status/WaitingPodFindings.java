@@ -93,7 +93,7 @@ public record WaitingPodFindings(Cluster cluster, Workloads workloads, Claims cl
             .sorted(Comparator.comparing(PendingPod::toString))
             .toList();
     if (overdue.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     Map<String, VolumeId> bound = new HashMap<>();
     claims.bound().forEach((id, claim) -> bound.put(claim.qualifiedName(), id));

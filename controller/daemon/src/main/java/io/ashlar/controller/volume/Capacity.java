@@ -135,11 +135,10 @@ public record Capacity(long availableBytes, long volumeBytesMax) {
   private static boolean lacksPlugin(NodeDirectory nodes, NodeId node) {
     return nodes
         .machine(node)
-        .map(
-            machine ->
-                machine.ready()
-                    && nodes.find(node).isPresent()
-                    && nodes.unreachableFor(node).compareTo(RESTART_GRACE) > 0)
+        .map(machine ->
+            machine.ready()
+                && nodes.find(node).isPresent()
+                && nodes.unreachableFor(node).compareTo(RESTART_GRACE) > 0)
         .orElseGet(() -> !nodes.isReachable(node));
   }
 
@@ -187,10 +186,9 @@ public record Capacity(long availableBytes, long volumeBytesMax) {
                     TreeMap::new,
                     Collectors.mapping(Member::node, Collectors.toList())));
     return holders.entrySet().stream()
-        .flatMap(
-            inClass ->
-                candidates(cluster, inClass.getKey()).stream()
-                    .filter(it -> inClass.getValue().contains(it.id())))
+        .flatMap(inClass ->
+            candidates(cluster, inClass.getKey()).stream()
+                .filter(it -> inClass.getValue().contains(it.id())))
         .filter(candidate -> candidate.pool().isPresent() && !candidate.isOpeningPool())
         .filter(candidate -> cluster.placement().space().headroomBytes(candidate) < moreBytes)
         .map(Candidate::id)

@@ -89,12 +89,10 @@ public final class DeletionReconciler {
    */
   private void releaseSource(ContentSource source) {
     VolumeKeys.ofId(source.volume().value())
-        .ifPresent(
-            key ->
-                cluster
-                    .volumes()
-                    .update(
-                        key, now -> now.id().equals(source.volume()) ? without(now, source) : now));
+        .ifPresent(key ->
+            cluster
+                .volumes()
+                .update(key, now -> now.id().equals(source.volume()) ? without(now, source) : now));
   }
 
   private static VolumeRecord without(VolumeRecord record, ContentSource source) {

@@ -46,13 +46,11 @@ public final class ExpansionReconciler {
             members,
             member ->
                 cluster.agents().resize(member.node(), record.id(), record.spec().sizeBytes()));
-    outcomes.forEach(
-        (member, failure) ->
-            failure.ifPresent(
-                why -> {
-                  left.add(member.replica());
-                  problem.append(why.getMessage()).append("; ");
-                }));
+    outcomes.forEach((member, failure) ->
+        failure.ifPresent(why -> {
+          left.add(member.replica());
+          problem.append(why.getMessage()).append("; ");
+        }));
     if (inSyncLeft(record, left) || isQuarantinedWhereAttached(record)) {
       promptCoordinator(record).ifPresent(why -> problem.append(why.getMessage()));
       record.replicas().stream()

@@ -24,9 +24,8 @@ final class HydrationPolicy {
             .volume(content.volume())
             .map(Versioned::value)
             .filter(VolumeRecord::visible)
-            .filter(
-                source ->
-                    SnapshotChanges.staying(source, content.forCopies().snapshot()).isPresent())
+            .filter(source ->
+                SnapshotChanges.staying(source, content.forCopies().snapshot()).isPresent())
             .filter(source -> isSteady(cluster, source))
             .isPresent();
   }
@@ -37,12 +36,11 @@ final class HydrationPolicy {
         && !volume.changesClass()
         && volume.operations().adding().isEmpty()
         && volume.membership().members().stream()
-            .allMatch(
-                member ->
-                    member.inSync()
-                        && !member.leaving()
-                        && cluster.nodes().isReachable(member.node())
-                        && observations.presence(member).mayServe()
-                        && observations.corruption(member, volume.id()).count() == 0);
+            .allMatch(member ->
+                member.inSync()
+                    && !member.leaving()
+                    && cluster.nodes().isReachable(member.node())
+                    && observations.presence(member).mayServe()
+                    && observations.corruption(member, volume.id()).count() == 0);
   }
 }

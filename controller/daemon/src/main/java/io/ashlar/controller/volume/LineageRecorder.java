@@ -83,10 +83,9 @@ public final class LineageRecorder {
     List<Branch> earlier =
         history.branches().stream()
             .filter(it -> history.isOwn(it) && it.hasData() && !it.volume().equals(id))
-            .filter(
-                it ->
-                    lineage.supersededUpTo(it.volume()) != Lineage.EVERYTHING
-                        || lineage.sequence() <= it.lineage().sequence())
+            .filter(it ->
+                lineage.supersededUpTo(it.volume()) != Lineage.EVERYTHING
+                    || lineage.sequence() <= it.lineage().sequence())
             .filter(it -> !searched || it.record().isPresent() || it.lineage().knows(id))
             .filter(it -> claims.isPresent() || it.record().filter(VolumeRecord::visible).isEmpty())
             .toList();

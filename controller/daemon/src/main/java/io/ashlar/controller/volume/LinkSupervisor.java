@@ -40,12 +40,11 @@ public final class LinkSupervisor {
         cluster.cachedVolume(clone.source().orElseThrow().volume().value());
     return isIndependent(clone)
         || clone.membership().members().stream()
-            .anyMatch(
-                it ->
-                    SourceLink.copiesSource(clone, it)
-                        || hasBecomeFull(clone, it)
-                        || (mayFlatten(clone, it)
-                            && (mustFlatten(clone, source, it) || mustMove(clone, source, it))));
+            .anyMatch(it ->
+                SourceLink.copiesSource(clone, it)
+                    || hasBecomeFull(clone, it)
+                    || (mayFlatten(clone, it)
+                        && (mustFlatten(clone, source, it) || mustMove(clone, source, it))));
   }
 
   public Step step(Versioned<VolumeRecord> volume) {
@@ -104,15 +103,10 @@ public final class LinkSupervisor {
   private boolean isSettled(VolumeRecord clone) {
     return clone.copiesMissing() >= 0
         && clone.replicas().stream()
-            .allMatch(
-                it ->
-                    it.inSync()
-                        && !it.leaving()
-                        && cluster
-                            .nodes()
-                            .find(it.node())
-                            .filter(NodeStatus::inService)
-                            .isPresent());
+            .allMatch(it ->
+                it.inSync()
+                    && !it.leaving()
+                    && cluster.nodes().find(it.node()).filter(NodeStatus::inService).isPresent());
   }
 
   /** An outdated replica counts too, since it would keep its link through a resync. */

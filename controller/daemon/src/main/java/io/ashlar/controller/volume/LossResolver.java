@@ -63,31 +63,28 @@ final class LossResolver {
     Membership membership = record.membership();
     try {
       return cluster.agents().listReplicas(node).stream()
-          .filter(
-              it ->
-                  it.incarnation() == former.get().incarnation()
-                      && it.lineage() == membership.lineage()
-                      && (it.promisedEpoch() <= membership.epoch()
-                          || membership.durable().isDiverged(it.incarnation()))
-                      && membership.member(it.replica()).isEmpty())
+          .filter(it ->
+              it.incarnation() == former.get().incarnation()
+                  && it.lineage() == membership.lineage()
+                  && (it.promisedEpoch() <= membership.epoch()
+                      || membership.durable().isDiverged(it.incarnation()))
+                  && membership.member(it.replica()).isEmpty())
           .findFirst()
-          .map(
-              it ->
-                  new Member(
-                      it.replica(),
-                      node,
-                      former.get().diskClass(),
-                      it.incarnation(),
-                      ReplicaState.OUTDATED,
-                      Version.NONE,
-                      0))
-          .map(
-              it ->
-                  record
-                      .withMembership(
-                          membership.withMembers(
-                              Stream.concat(membership.members().stream(), Stream.of(it)).toList()))
-                      .respecified(record.spec()))
+          .map(it ->
+              new Member(
+                  it.replica(),
+                  node,
+                  former.get().diskClass(),
+                  it.incarnation(),
+                  ReplicaState.OUTDATED,
+                  Version.NONE,
+                  0))
+          .map(it ->
+              record
+                  .withMembership(
+                      membership.withMembers(
+                          Stream.concat(membership.members().stream(), Stream.of(it)).toList()))
+                  .respecified(record.spec()))
           .orElse(record);
     } catch (AgentException failed) {
       throw new RefusedException(Kind.UNREACHABLE, "%s", failed.getMessage());
@@ -135,10 +132,9 @@ final class LossResolver {
         record
             .membership()
             .memberOn(node)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.NOT_FOUND, "volume %s has no replica on %s", record.id(), node));
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.NOT_FOUND, "volume %s has no replica on %s", record.id(), node));
     Presence presence = cluster.nodes().observations().presence(chosen, record);
     if (chosen.inSync() && !presence.isDefect()) {
       return record;

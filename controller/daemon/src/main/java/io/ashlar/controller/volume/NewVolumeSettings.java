@@ -69,12 +69,9 @@ public final class NewVolumeSettings {
   Optional<RestoreFrom> restoreTarget() {
     return chosen(VolumeParameter.RESTORE_FROM)
         .filter(_ -> request.source() instanceof VolumeRequest.Empty)
-        .map(
-            it ->
-                new RestoreFrom(
-                    it,
-                    chosen(VolumeParameter.RESTORE_POINT),
-                    claim.flatMap(ClaimState::metadata)));
+        .map(it ->
+            new RestoreFrom(
+                it, chosen(VolumeParameter.RESTORE_POINT), claim.flatMap(ClaimState::metadata)));
   }
 
   private Optional<String> chosen(VolumeParameter parameter) {

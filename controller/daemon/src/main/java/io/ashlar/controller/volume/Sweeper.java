@@ -100,11 +100,10 @@ public final class Sweeper implements AutoCloseable {
     sweepRequested.set(false);
     cluster.nodes().readScheduling();
     revisitAfterTimeouts();
-    changes.forEach(
-        (key, record) -> {
-          record.ifPresentOrElse(it -> sweep(key, it), () -> reconciler.forget(key));
-          revisitLinked(key, record);
-        });
+    changes.forEach((key, record) -> {
+      record.ifPresentOrElse(it -> sweep(key, it), () -> reconciler.forget(key));
+      revisitLinked(key, record);
+    });
     observer.accept(
         closed ? List.of() : Lists.transform(cluster.volumes().cached().all(), Versioned::value));
   }

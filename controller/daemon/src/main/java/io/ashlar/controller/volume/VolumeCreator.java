@@ -403,11 +403,10 @@ final class VolumeCreator {
             dataKey);
     VolumeRecord record =
         source
-            .map(
-                it ->
-                    blank.from(
-                        sites.linked ? it.asSource().withLink(SourceLink.NEW) : it.asSource(),
-                        it.info()))
+            .map(it ->
+                blank.from(
+                    sites.linked ? it.asSource().withLink(SourceLink.NEW) : it.asSource(),
+                    it.info()))
             .orElse(blank)
             .withEra(cluster.clock().age().era());
     if (members.size() < spec.copies()) {

@@ -60,11 +60,10 @@ public record VolumeRequest(
     static Source of(VolumeRecord volume) {
       return volume
           .source()
-          .<Source>map(
-              it ->
-                  it.direct()
-                      ? new FromVolume(it.volume().value())
-                      : new FromSnapshot(SnapshotIds.of(it.volume(), it.snapshot())))
+          .<Source>map(it ->
+              it.direct()
+                  ? new FromVolume(it.volume().value())
+                  : new FromSnapshot(SnapshotIds.of(it.volume(), it.snapshot())))
           .orElseGet(Empty::new);
     }
   }

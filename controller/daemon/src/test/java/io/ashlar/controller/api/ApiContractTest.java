@@ -104,11 +104,10 @@ final class ApiContractTest {
     api.document()
         .path("paths")
         .properties()
-        .forEach(
-            path ->
-                path.getValue()
-                    .fieldNames()
-                    .forEachRemaining(method -> described.add(method + " " + path.getKey())));
+        .forEach(path ->
+            path.getValue()
+                .fieldNames()
+                .forEachRemaining(method -> described.add(method + " " + path.getKey())));
     described.removeIf(each -> each.startsWith("parameters "));
     Set<String> served =
         ApiServer.resources(
@@ -398,14 +397,12 @@ final class ApiContractTest {
   private static void failing(String what) {
     cluster
         .nodes()
-        .forEach(
-            node ->
-                node.hook(
-                    call -> {
-                      if (call.equals(what)) {
-                        throw Status.INTERNAL.withDescription("not now").asRuntimeException();
-                      }
-                    }));
+        .forEach(node ->
+            node.hook(call -> {
+              if (call.equals(what)) {
+                throw Status.INTERNAL.withDescription("not now").asRuntimeException();
+              }
+            }));
   }
 
   /** The scheduler would start pods whose volumes cannot be made. */
@@ -434,11 +431,10 @@ final class ApiContractTest {
       for (int i = 0; i < 8; i++) {
         String body = "{\"sizeBytes\":%d}".formatted((100 + i) * MIB);
         answers.add(
-            clients.submit(
-                () -> {
-                  go.await();
-                  return api.ask("PATCH", "/volumes/race", body, revision).status();
-                }));
+            clients.submit(() -> {
+              go.await();
+              return api.ask("PATCH", "/volumes/race", body, revision).status();
+            }));
       }
       go.countDown();
     }
@@ -486,14 +482,12 @@ final class ApiContractTest {
     CountDownLatch held = new CountDownLatch(1);
     cluster
         .nodes()
-        .forEach(
-            node ->
-                node.hook(
-                    call -> {
-                      if (held.getCount() > 0) {
-                        throw io.grpc.Status.UNAVAILABLE.asRuntimeException();
-                      }
-                    }));
+        .forEach(node ->
+            node.hook(call -> {
+              if (held.getCount() > 0) {
+                throw io.grpc.Status.UNAVAILABLE.asRuntimeException();
+              }
+            }));
     try {
       Answer early = createWithTwoCopies("slower");
       assertThat(early.status()).isEqualTo(409);

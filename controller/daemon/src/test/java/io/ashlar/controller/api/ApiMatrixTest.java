@@ -79,10 +79,9 @@ final class ApiMatrixTest {
             .toList();
     api = new SecuredCluster(folder);
     api.join("member", api.enrol("member"));
-    await(
-        () ->
-            api.send(User.ADMIN, "PUT /backup-targets/offsite {'url':'file:///backup'}").status()
-                < 400);
+    await(() ->
+        api.send(User.ADMIN, "PUT /backup-targets/offsite {'url':'file:///backup'}").status()
+            < 400);
     await(() -> api.admin("GET /backup-targets/offsite").text("state").equals("available"));
     shop = populate("shop");
     bank = populate("bank");
@@ -246,12 +245,11 @@ final class ApiMatrixTest {
     String request = "POST /backups {'name':'ours','volumes':['%s:data','%<s:restored']}";
     assertThat(api.send(User.OTHER_TENANT, request.formatted("bank")).status()).isEqualTo(200);
     assertThat(api.send(User.TENANT, request.formatted("shop")).status()).isEqualTo(200);
-    await(
-        () ->
-            api.admin("GET /backups?groupName=ours")
-                .json()
-                .findValuesAsText("state")
-                .equals(Collections.nCopies(4, "ready")));
+    await(() ->
+        api.admin("GET /backups?groupName=ours")
+            .json()
+            .findValuesAsText("state")
+            .equals(Collections.nCopies(4, "ready")));
 
     JsonNode own = api.send(User.TENANT, "GET /backups?groupName=ours").json().path("items");
     assertThat(own.findValuesAsText("namespace")).containsExactly("shop", "shop");

@@ -68,12 +68,11 @@ final class BackupApiTest {
 
   private static JsonNode ok(String method, String path, String body) throws Exception {
     AtomicReference<ApiClient.Answer> last = new AtomicReference<>();
-    await(
-        () -> {
-          last.set(ask(method, path, body));
-          return last.get().status() < 400
-              || !last.get().text("code").matches("in-progress|unreachable");
-        });
+    await(() -> {
+      last.set(ask(method, path, body));
+      return last.get().status() < 400
+          || !last.get().text("code").matches("in-progress|unreachable");
+    });
     assertThat(last.get().status()).as("%s", last).isLessThan(400);
     return last.get().body();
   }
@@ -331,28 +330,26 @@ final class BackupApiTest {
           "PUT",
           "/backup-targets/s3",
           "{'url':'s3://bucket/a','endpoint':'https://s3.invalid:9000','secret':'keys','ca':'PEM'}");
-      Eventually.await(
-          () ->
-              api.get("/events")
-                  .body()
-                  .findValuesAsText("message")
-                  .contains(
-                      "Saved backup target s3 at s3://bucket/a on https://s3.invalid:9000, with"
-                          + " Secret keys."));
+      Eventually.await(() ->
+          api.get("/events")
+              .body()
+              .findValuesAsText("message")
+              .contains(
+                  "Saved backup target s3 at s3://bucket/a on https://s3.invalid:9000, with"
+                      + " Secret keys."));
     } finally {
       log.detachAppender(lines);
       log.setLevel(level);
     }
     assertThat(lines.list)
         .extracting(ILoggingEvent::getFormattedMessage)
-        .anySatisfy(
-            line ->
-                assertThat(line)
-                    .contains(
-                        "\"url\":\"s3://bucket/a\"",
-                        "\"endpoint\":\"https://s3.invalid:9000\"",
-                        "\"secret\":\"keys\"")
-                    .doesNotContain("PEM"));
+        .anySatisfy(line ->
+            assertThat(line)
+                .contains(
+                    "\"url\":\"s3://bucket/a\"",
+                    "\"endpoint\":\"https://s3.invalid:9000\"",
+                    "\"secret\":\"keys\"")
+                .doesNotContain("PEM"));
   }
 
   @ParameterizedTest

@@ -55,12 +55,11 @@ final class BackupHealthTest {
 
   private void ok(String method, String path, String body) throws Exception {
     AtomicReference<ApiClient.Answer> last = new AtomicReference<>();
-    await(
-        () -> {
-          last.set(api.ask(method, path, body.replace('\'', '"')));
-          return last.get().status() < 400
-              || !last.get().text("code").matches("in-progress|unreachable");
-        });
+    await(() -> {
+      last.set(api.ask(method, path, body.replace('\'', '"')));
+      return last.get().status() < 400
+          || !last.get().text("code").matches("in-progress|unreachable");
+    });
     assertThat(last.get().status()).as("%s", last).isLessThan(400);
   }
 

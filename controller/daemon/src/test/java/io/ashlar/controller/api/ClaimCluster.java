@@ -34,13 +34,12 @@ final class ClaimCluster implements AutoCloseable {
       FakeNode node = api.cluster.addNode("node-1", 64);
       node.witnessesStoreAge = true;
       mover = node.enableMover();
-      await(
-          () ->
-              api.send(
-                          SecuredCluster.User.ADMIN,
-                          "PUT /backup-targets/offsite {'url':'file:///backup','encrypted':true}")
-                      .status()
-                  < 300);
+      await(() ->
+          api.send(
+                      SecuredCluster.User.ADMIN,
+                      "PUT /backup-targets/offsite {'url':'file:///backup','encrypted':true}")
+                  .status()
+              < 300);
       awaitState("/backup-targets/offsite", "available");
     } catch (Exception | AssertionError failed) {
       chart.close();
@@ -49,11 +48,10 @@ final class ClaimCluster implements AutoCloseable {
   }
 
   void awaitState(String path, String state) throws Exception {
-    await(
-        () -> {
-          Thread.sleep(100);
-          return api.admin("GET " + path).text("state").equals(state);
-        });
+    await(() -> {
+      Thread.sleep(100);
+      return api.admin("GET " + path).text("state").equals(state);
+    });
   }
 
   /** Creates the claim again, and returns the provisioner's request for it. */
@@ -111,10 +109,9 @@ final class ClaimCluster implements AutoCloseable {
                     claim,
                     claim(namespace, claim).get().getMetadata().getUid()))
         .create();
-    await(
-        () ->
-            api.send(SecuredCluster.User.ADMIN, "GET /volumes/" + namespace + ":" + claim).status()
-                == 200);
+    await(() ->
+        api.send(SecuredCluster.User.ADMIN, "GET /volumes/" + namespace + ":" + claim).status()
+            == 200);
     return id;
   }
 

@@ -35,10 +35,8 @@ final class ClaimRestoreTest {
     cluster = new TestCluster(folder, 1, Duration.ofSeconds(20));
     mover = cluster.node(1).enableMover();
     api = new ApiClient(cluster.apiSocket());
-    await(
-        () ->
-            api.ask("PUT", "/backup-targets/offsite", "{\"url\":\"file:///backup\"}").status()
-                < 400);
+    await(() ->
+        api.ask("PUT", "/backup-targets/offsite", "{\"url\":\"file:///backup\"}").status() < 400);
     await(() -> api.get("/backup-targets/offsite").text("state").equals("available"));
   }
 

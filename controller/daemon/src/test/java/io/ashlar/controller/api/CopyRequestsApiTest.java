@@ -60,12 +60,11 @@ final class CopyRequestsApiTest {
 
   /** Polls by repeating the request, as a client may. */
   private static void backUp(String body) throws Exception {
-    await(
-        () -> {
-          Answer answer = ask("POST", "/backups", body);
-          return answer.status() == 200
-              && answer.body().findValuesAsText("state").stream().allMatch("ready"::equals);
-        });
+    await(() -> {
+      Answer answer = ask("POST", "/backups", body);
+      return answer.status() == 200
+          && answer.body().findValuesAsText("state").stream().allMatch("ready"::equals);
+    });
   }
 
   private static Answer upload(String volume, String query, String head) throws Exception {

@@ -39,12 +39,10 @@ final class DataAccessTableTest {
             rows("api-access.txt").stream()
                 .map(it -> it.get(1))
                 .filter(route -> !route.matches("(GET|DELETE) .*"))
-                .filter(
-                    route ->
-                        listed.stream()
-                            .noneMatch(
-                                it ->
-                                    it.matches(route.replaceAll("\\{\\w+}", "[^/ ]+") + "( .*)?"))))
+                .filter(route ->
+                    listed.stream()
+                        .noneMatch(
+                            it -> it.matches(route.replaceAll("\\{\\w+}", "[^/ ]+") + "( .*)?"))))
         .as("routes that data-access.txt lacks")
         .isEmpty();
   }

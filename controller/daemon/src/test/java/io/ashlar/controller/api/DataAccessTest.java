@@ -83,21 +83,13 @@ final class DataAccessTest {
     String namespace = "apiVersion: v1\nkind: Namespace\nmetadata: {name: reused}";
     cluster.chart.create("default", namespace);
     String old = cluster.provision("reused", "data", "Filesystem", 64);
-    await(
-        () ->
-            cluster
-                .chart
-                .admin
-                .raw("/apis/ashlar.io/v1alpha1/ashlarvolumes")
-                .contains(
-                    cluster
-                        .chart
-                        .admin
-                        .namespaces()
-                        .withName("reused")
-                        .get()
-                        .getMetadata()
-                        .getUid()));
+    await(() ->
+        cluster
+            .chart
+            .admin
+            .raw("/apis/ashlar.io/v1alpha1/ashlarvolumes")
+            .contains(
+                cluster.chart.admin.namespaces().withName("reused").get().getMetadata().getUid()));
     String backup = cluster.backUp("reused-data", old);
     cluster.api.admin("POST /snapshots {'name':'reused-data','volume':'%s'}".formatted(old));
     cluster.delete("reused", "data", old);
@@ -185,11 +177,9 @@ final class DataAccessTest {
     String probe =
         "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: probe, namespace: tight}\n"
             + "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}";
-    await(
-        () ->
-            String.valueOf(
-                    catchThrowable(() -> cluster.chart.admin.resource(probe).dryRun().create()))
-                .contains("used: requests.storage=0"));
+    await(() ->
+        String.valueOf(catchThrowable(() -> cluster.chart.admin.resource(probe).dryRun().create()))
+            .contains("used: requests.storage=0"));
   }
 
   @AfterAll

@@ -76,13 +76,12 @@ final class DeclaredResourcesTest {
             .enforcedSinceMillis("ashlar-operations")
             .orElseThrow();
     await(() -> System.currentTimeMillis() > enforced + 6000);
-    await(
-        () ->
-            cluster
-                .chart
-                .admin
-                .raw("/apis/ashlar.io/v1alpha1/ashlarclusters")
-                .contains("operation-horizon"));
+    await(() ->
+        cluster
+            .chart
+            .admin
+            .raw("/apis/ashlar.io/v1alpha1/ashlarclusters")
+            .contains("operation-horizon"));
   }
 
   @AfterAll
@@ -135,17 +134,15 @@ final class DeclaredResourcesTest {
 
   private static JsonNode awaitCondition(
       Resource<HasMetadata> resource, String condition, String status) throws Exception {
-    await(
-        () -> {
-          Thread.sleep(200);
-          return statusOf(resource)
-              .path("conditions")
-              .valueStream()
-              .anyMatch(
-                  it ->
-                      it.path("type").asText().equals(condition)
-                          && it.path("status").asText().equals(status));
-        });
+    await(() -> {
+      Thread.sleep(200);
+      return statusOf(resource)
+          .path("conditions")
+          .valueStream()
+          .anyMatch(it ->
+              it.path("type").asText().equals(condition)
+                  && it.path("status").asText().equals(status));
+    });
     return statusOf(resource);
   }
 
@@ -233,11 +230,10 @@ final class DeclaredResourcesTest {
     assertThat(first.path("undo").asText()).startsWith("ashlar volume rewind prod/data --to ");
     String rewind = cluster.api.admin("GET /volumes/prod:data/rewind").body();
     operation("owner", "undo", spec).forceConflicts().serverSideApply();
-    assertThatThrownBy(
-            () ->
-                operation("owner", "undo", spec.replace("good", "other"))
-                    .forceConflicts()
-                    .serverSideApply())
+    assertThatThrownBy(() ->
+            operation("owner", "undo", spec.replace("good", "other"))
+                .forceConflicts()
+                .serverSideApply())
         .hasMessageContaining("an operation cannot be changed");
     operation("owner", "undo", spec).delete();
     assertThat(run("undo", spec).path("operation")).isEqualTo(first.path("operation"));

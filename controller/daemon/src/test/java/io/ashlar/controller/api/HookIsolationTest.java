@@ -82,11 +82,8 @@ final class HookIsolationTest {
     put("/schedules/all", "{'cron':'@every 2s','volumes':['*']}");
 
     await(() -> snapshots(swift) >= 3);
-    await(
-        () ->
-            api.get("/schedules/all")
-                .text("message")
-                .equals("slow/data: its hooks are still running"));
+    await(() ->
+        api.get("/schedules/all").text("message").equals("slow/data: its hooks are still running"));
     assertThat(snapshots(slow)).isZero();
 
     released.countDown();

@@ -38,12 +38,11 @@ final class MirrorApiTest {
 
   private static ApiClient.Answer ask(String request, String body) throws Exception {
     AtomicReference<ApiClient.Answer> last = new AtomicReference<>();
-    await(
-        () -> {
-          last.set(
-              api.ask(request.split(" ", 2)[0], request.split(" ", 2)[1], body.replace('\'', '"')));
-          return last.get().status() < 400 || !last.get().text("code").equals("in-progress");
-        });
+    await(() -> {
+      last.set(
+          api.ask(request.split(" ", 2)[0], request.split(" ", 2)[1], body.replace('\'', '"')));
+      return last.get().status() < 400 || !last.get().text("code").equals("in-progress");
+    });
     return last.get();
   }
 

@@ -146,14 +146,11 @@ final class NodeRpcMatrixTest {
                     .build())
             .getVolume()
             .getVolumeId();
-    assertThatThrownBy(
-            () ->
-                api.cluster
-                    .csi(Duration.ofSeconds(1))
-                    .controllerPublishVolume(
-                        CsiRequests.publish(id, "member").toBuilder()
-                            .setVolumeCapability(use)
-                            .build()))
+    assertThatThrownBy(() ->
+            api.cluster
+                .csi(Duration.ofSeconds(1))
+                .controllerPublishVolume(
+                    CsiRequests.publish(id, "member").toBuilder().setVolumeCapability(use).build()))
         .isInstanceOf(StatusRuntimeException.class);
     await(() -> api.admin("GET /volumes/" + id).json().path("share").toString().contains("member"));
     return id;
@@ -277,20 +274,19 @@ final class NodeRpcMatrixTest {
   @Test
   void everyIdentityGetsWhatTheTableSays() {
     for (Row row : rows()) {
-      channels.forEach(
-          (caller, channel) -> {
-            Object outcome = row.call.apply(channel);
-            assertThat(isServed(row, outcome))
-                .as("%s as %s: %s", row.method.getFullMethodName(), caller, outcome)
-                .isEqualTo(
-                    row.access == Access.ANYONE
-                        || (caller == Caller.MEMBER && row.access != Access.CONTROLLERS));
-            if (caller == Caller.DELETED
-                && row.access != Access.PROVED_NAME
-                && row.access != Access.ANYONE) {
-              assertThat(((Status) outcome).getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
-            }
-          });
+      channels.forEach((caller, channel) -> {
+        Object outcome = row.call.apply(channel);
+        assertThat(isServed(row, outcome))
+            .as("%s as %s: %s", row.method.getFullMethodName(), caller, outcome)
+            .isEqualTo(
+                row.access == Access.ANYONE
+                    || (caller == Caller.MEMBER && row.access != Access.CONTROLLERS));
+        if (caller == Caller.DELETED
+            && row.access != Access.PROVED_NAME
+            && row.access != Access.ANYONE) {
+          assertThat(((Status) outcome).getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
+        }
+      });
     }
   }
 

@@ -41,10 +41,9 @@ final class RecoveredSnapshotsApiTest {
       }
       cluster
           .nodes()
-          .forEach(
-              node ->
-                  node.replicas()
-                      .replaceAll((_, copy) -> copy.toBuilder().addAllSnapshots(taken).build()));
+          .forEach(node ->
+              node.replicas()
+                  .replaceAll((_, copy) -> copy.toBuilder().addAllSnapshots(taken).build()));
       GetVolumeRequest.Builder later = GetVolumeRequest.newBuilder().setVolumeId(volume);
       later.getStoreAgeBuilder().setTicks(1_000);
       assertThatThrownBy(() -> cluster.node(1).volumes().get(later.build()))

@@ -154,11 +154,10 @@ final class SecuredCluster implements AutoCloseable {
 
   Response complete(String token, String request) throws Exception {
     AtomicReference<Response> last = new AtomicReference<>();
-    await(
-        () -> {
-          last.set(send(token, request));
-          return !last.get().body().contains("\"code\":\"in-progress\"");
-        });
+    await(() -> {
+      last.set(send(token, request));
+      return !last.get().body().contains("\"code\":\"in-progress\"");
+    });
     return last.get();
   }
 

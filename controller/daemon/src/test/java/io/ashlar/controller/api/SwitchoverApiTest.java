@@ -50,12 +50,11 @@ final class SwitchoverApiTest {
 
   private static ApiClient.Answer ask(String method, String path, String body) throws Exception {
     AtomicReference<ApiClient.Answer> last = new AtomicReference<>();
-    await(
-        () -> {
-          last.set(api.ask(method, path, body.replace('\'', '"')));
-          return last.get().status() < 400
-              || !last.get().text("code").matches("in-progress|unreachable");
-        });
+    await(() -> {
+      last.set(api.ask(method, path, body.replace('\'', '"')));
+      return last.get().status() < 400
+          || !last.get().text("code").matches("in-progress|unreachable");
+    });
     return last.get();
   }
 

@@ -63,29 +63,28 @@ final class TargetKeysTest {
   /** Lifts the chart's guard first, as its refusal advises. */
   private static void deleteKey() throws Exception {
     KubernetesClient admin = cluster.chart.admin;
-    await(
-        () -> {
-          for (String kind : List.of("AshlarVolume", "AshlarBackupTarget")) {
-            var records = admin.genericKubernetesResources("ashlar.io/v1alpha1", kind);
-            for (var record : records.list().getItems()) {
-              records
-                  .withName(record.getMetadata().getName())
-                  .patch(
-                      PatchContext.of(PatchType.JSON_MERGE),
-                      "{\"metadata\":{\"annotations\":{\"ashlar.io/allow-deletion\":\"true\"}}}");
-            }
-          }
-          try {
-            admin.secrets().inNamespace("ashlar").withName("ashlar-cluster-key").delete();
-            return true;
-          } catch (KubernetesClientException refused) {
-            // The API server's admission cache lags behind the annotations.
-            if (refused.getCode() != 403) {
-              throw refused;
-            }
-            return false;
-          }
-        });
+    await(() -> {
+      for (String kind : List.of("AshlarVolume", "AshlarBackupTarget")) {
+        var records = admin.genericKubernetesResources("ashlar.io/v1alpha1", kind);
+        for (var record : records.list().getItems()) {
+          records
+              .withName(record.getMetadata().getName())
+              .patch(
+                  PatchContext.of(PatchType.JSON_MERGE),
+                  "{\"metadata\":{\"annotations\":{\"ashlar.io/allow-deletion\":\"true\"}}}");
+        }
+      }
+      try {
+        admin.secrets().inNamespace("ashlar").withName("ashlar-cluster-key").delete();
+        return true;
+      } catch (KubernetesClientException refused) {
+        // The API server's admission cache lags behind the annotations.
+        if (refused.getCode() != 403) {
+          throw refused;
+        }
+        return false;
+      }
+    });
   }
 
   private static List<String> reminders() throws Exception {
@@ -151,9 +150,8 @@ final class TargetKeysTest {
   void theClusterKeyIsNotRegeneratedUnderATarget() throws Exception {
     deleteKey();
     assertThat(sync()).contains("is not regenerated, because backup target offsite needs it");
-    await(
-        () ->
-            cluster.api.admin("GET /status").text("summary").equals("The cluster key is missing."));
+    await(() ->
+        cluster.api.admin("GET /status").text("summary").equals("The cluster key is missing."));
     assertThat(cluster.api.admin("GET /status").body()).contains("recovery-kit --restore");
     assertThat(secret.read()).isEmpty();
 

@@ -46,10 +46,8 @@ final class UndoApiTest {
   }
 
   private static void snapshot(String name, String volume) throws Exception {
-    Eventually.await(
-        () ->
-            post("/snapshots", "{'name':'%s','volume':'%s'}".formatted(name, volume)).status()
-                == 200);
+    Eventually.await(() ->
+        post("/snapshots", "{'name':'%s','volume':'%s'}".formatted(name, volume)).status() == 200);
   }
 
   private static void delete(String id) {

@@ -199,21 +199,17 @@ final class BadInputTest {
   @ParameterizedTest
   @ValueSource(strings = {"invalid-token", "after-", "after-xyz", "0", "after-0123456789abcdef012"})
   void badTokensAreAborted(String token) {
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .csi()
-                    .listVolumes(ListVolumesRequest.newBuilder().setStartingToken(token).build()))
+    assertThatThrownBy(() ->
+            cluster
+                .csi()
+                .listVolumes(ListVolumesRequest.newBuilder().setStartingToken(token).build()))
         .hasMessageStartingWith("ABORTED: starting_token");
   }
 
   @Test
   void negativePagesAreRefused() {
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .csi()
-                    .listVolumes(ListVolumesRequest.newBuilder().setMaxEntries(-1).build()))
+    assertThatThrownBy(() ->
+            cluster.csi().listVolumes(ListVolumesRequest.newBuilder().setMaxEntries(-1).build()))
         .hasMessageStartingWith("INVALID_ARGUMENT: max_entries");
   }
 

@@ -118,11 +118,10 @@ final class SpeakerTest {
     GetVolumeRequest request = GetVolumeRequest.newBuilder().setVolumeId("none").build();
 
     assertThat(
-            codeOf(
-                () ->
-                    VolumesGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(20, TimeUnit.SECONDS)
-                        .get(request)))
+            codeOf(() ->
+                VolumesGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(20, TimeUnit.SECONDS)
+                    .get(request)))
         .isEqualTo(Status.Code.NOT_FOUND);
   }
 }

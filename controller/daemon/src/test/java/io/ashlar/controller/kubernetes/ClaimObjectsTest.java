@@ -39,10 +39,8 @@ final class ClaimObjectsTest {
                 .formatted(owner, volume, status));
     return new ClaimPods("db-data", List.of(pod))
         .users(
-            new PodOwners(
-                (_, job) ->
-                    Optional.of(
-                        YAML.unmarshal("apiVersion: batch/v1\nkind: Job\n" + JOBS.get(job)))));
+            new PodOwners((_, job) ->
+                Optional.of(YAML.unmarshal("apiVersion: batch/v1\nkind: Job\n" + JOBS.get(job)))));
   }
 
   @Test

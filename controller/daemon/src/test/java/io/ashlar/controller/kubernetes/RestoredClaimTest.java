@@ -54,14 +54,13 @@ final class RestoredClaimTest {
         new ClassClaims("ashlar", request)
             .of(
                 Stream.of(classes)
-                    .map(
-                        it ->
-                            new StorageClassBuilder()
-                                .withNewMetadata()
-                                .withName(it)
-                                .endMetadata()
-                                .withProvisioner(Bindings.DRIVER)
-                                .build())
+                    .map(it ->
+                        new StorageClassBuilder()
+                            .withNewMetadata()
+                            .withName(it)
+                            .endMetadata()
+                            .withProvisioner(Bindings.DRIVER)
+                            .build())
                     .toList());
     return new ClaimManifest(chosen.template()).claim("pv", sizeBytes);
   }
@@ -83,11 +82,10 @@ final class RestoredClaimTest {
                 restored(SIZE, "ashlar"),
                 restored(2 * SIZE, "fast"),
                 ClaimRequests.requesting(original, 2 * SIZE)))
-        .allSatisfy(
-            it ->
-                assertThat(it.getMetadata().getAnnotations())
-                    .containsEntry(DeploymentTool.FLUX_POLICY, "Ignore")
-                    .containsKeys(DeploymentTool.OUTDATED, "serial"));
+        .allSatisfy(it ->
+            assertThat(it.getMetadata().getAnnotations())
+                .containsEntry(DeploymentTool.FLUX_POLICY, "Ignore")
+                .containsKeys(DeploymentTool.OUTDATED, "serial"));
   }
 
   @Test

@@ -190,11 +190,10 @@ public abstract class ClusterStoreContract {
       String value = object("racer " + i);
       threads.add(
           Thread.ofVirtual()
-              .start(
-                  () ->
-                      store
-                          .compareAndSet(Collection.VOLUMES, "a", revision, value)
-                          .ifPresent(won -> winners.incrementAndGet())));
+              .start(() ->
+                  store
+                      .compareAndSet(Collection.VOLUMES, "a", revision, value)
+                      .ifPresent(won -> winners.incrementAndGet())));
     }
     for (Thread thread : threads) {
       thread.join();

@@ -112,17 +112,16 @@ public abstract class SharedStoreContract extends ClusterStoreContract {
     store.create(Collection.VOLUMES, "a", count(0));
     Thread troubles =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  try {
-                    for (int round = 0; round < rounds; round++) {
-                      Thread.sleep(700);
-                      trouble.happen();
-                    }
-                  } catch (Exception broken) {
-                    throw new IllegalStateException(broken);
-                  }
-                });
+            .start(() -> {
+              try {
+                for (int round = 0; round < rounds; round++) {
+                  Thread.sleep(700);
+                  trouble.happen();
+                }
+              } catch (Exception broken) {
+                throw new IllegalStateException(broken);
+              }
+            });
     long won = 0;
     long unknown = 0;
     long late = 0;

@@ -228,12 +228,9 @@ public final class CopyBench implements AutoCloseable {
   /** Of a volume that n2's copy has left. */
   public Versioned<VolumeRecord> createDegraded(FailureMode mode) {
     create(mode);
-    return change(
-        record ->
-            record.withMembership(
-                record
-                    .membership()
-                    .withMember(2, member -> member.withState(ReplicaState.OUTDATED))));
+    return change(record ->
+        record.withMembership(
+            record.membership().withMember(2, member -> member.withState(ReplicaState.OUTDATED))));
   }
 
   public Versioned<VolumeRecord> change(UnaryOperator<VolumeRecord> change) {
@@ -242,29 +239,26 @@ public final class CopyBench implements AutoCloseable {
 
   /** Attached to a node, whose coordinator is open. */
   public void attach(int number) {
-    change(
-        record ->
-            record.attached(
-                new Attachment(node(number), "boot"),
-                new VolumeUse(true, "", "SINGLE_NODE_WRITER"),
-                false));
-    change(
-        record ->
-            record.withMembership(
-                record
-                    .membership()
-                    .withCoordinator(Optional.of(new CoordinatorRef(node(number), number, 1)))));
+    change(record ->
+        record.attached(
+            new Attachment(node(number), "boot"),
+            new VolumeUse(true, "", "SINGLE_NODE_WRITER"),
+            false));
+    change(record ->
+        record.withMembership(
+            record
+                .membership()
+                .withCoordinator(Optional.of(new CoordinatorRef(node(number), number, 1)))));
   }
 
   public void setState(int number, ReplicaState state) {
-    change(
-        record ->
-            record.withMembership(
-                record
-                    .membership()
-                    .withMember(
-                        record.membership().memberOn(node(number)).orElseThrow().replica(),
-                        member -> member.withState(state))));
+    change(record ->
+        record.withMembership(
+            record
+                .membership()
+                .withMember(
+                    record.membership().memberOn(node(number)).orElseThrow().replica(),
+                    member -> member.withState(state))));
   }
 
   /** Runs the reconciler until it has to wait. */
@@ -363,24 +357,23 @@ public final class CopyBench implements AutoCloseable {
           0,
           false,
           listReplicas(node).stream()
-              .map(
-                  it ->
-                      new ObservedReplica(
-                          it.volume(),
-                          it.incarnation(),
-                          it.promisedEpoch(),
-                          false,
-                          false,
-                          mappedBytes,
-                          0,
-                          0,
-                          0,
-                          corruption,
-                          SnapshotSpace.UNKNOWN,
-                          "default",
-                          false,
-                          Optional.ofNullable(versions.get(node)),
-                          false))
+              .map(it ->
+                  new ObservedReplica(
+                      it.volume(),
+                      it.incarnation(),
+                      it.promisedEpoch(),
+                      false,
+                      false,
+                      mappedBytes,
+                      0,
+                      0,
+                      0,
+                      corruption,
+                      SnapshotSpace.UNKNOWN,
+                      "default",
+                      false,
+                      Optional.ofNullable(versions.get(node)),
+                      false))
               .toList());
     }
 

@@ -66,12 +66,11 @@ final class ReplicaEvictionTest {
     assertThat(bench.members()).hasSize(2);
 
     long replica = leaving().getFirst().equals(node(1)) ? 1 : 2;
-    bench.change(
-        record ->
-            record.withMembership(
-                record
-                    .membership()
-                    .withMember(replica, member -> member.withState(ReplicaState.OUTDATED))));
+    bench.change(record ->
+        record.withMembership(
+            record
+                .membership()
+                .withMember(replica, member -> member.withState(ReplicaState.OUTDATED))));
     steps();
     assertThat(bench.members()).hasSize(1);
     assertThat(bench.graves()).containsExactly(replica);
@@ -91,11 +90,10 @@ final class ReplicaEvictionTest {
     bench.hear(2, "a", false);
     bench.hear(3, "a", false);
     bench.create(FailureMode.SOFT);
-    bench.change(
-        record ->
-            record.withMembership(
-                MembershipRules.created(
-                    MembershipRules.withAdded(record.membership(), CopyBench.member(3)))));
+    bench.change(record ->
+        record.withMembership(
+            MembershipRules.created(
+                MembershipRules.withAdded(record.membership(), CopyBench.member(3)))));
     steps();
     assertThat(leaving()).hasSize(1).doesNotContain(node(1));
   }
@@ -124,12 +122,9 @@ final class ReplicaEvictionTest {
     assertThat(leaving()).containsExactly(node(2));
     assertThat(bench.volume().value().copiesMissing()).isEqualTo(1);
 
-    bench.change(
-        record ->
-            record.withMembership(
-                record
-                    .membership()
-                    .withMember(2, member -> member.withState(ReplicaState.OUTDATED))));
+    bench.change(record ->
+        record.withMembership(
+            record.membership().withMember(2, member -> member.withState(ReplicaState.OUTDATED))));
     steps();
     assertThat(bench.members()).as("the other one is alone").hasSize(2);
   }

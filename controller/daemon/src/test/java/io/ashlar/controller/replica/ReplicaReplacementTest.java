@@ -88,10 +88,9 @@ final class ReplicaReplacementTest {
   @Test
   void aCopyThatIsInSyncIsNotLostWhileTheVolumeIsInUse() {
     bench.create(FailureMode.HARD);
-    bench.change(
-        record ->
-            record.withMembership(
-                MembershipRules.attached(record.membership(), new Attachment(node(1), "boot"))));
+    bench.change(record ->
+        record.withMembership(
+            MembershipRules.attached(record.membership(), new Attachment(node(1), "boot"))));
     passWithoutN2(SILENCE.plus(GRACE).plus(TICK));
     assertThat(wanted()).isEmpty();
   }
@@ -131,10 +130,8 @@ final class ReplicaReplacementTest {
     passWithoutN2(SILENCE.plus(TICK));
     Member lost = volume.value().membership().member(2).orElseThrow();
     assertThat(replacement.step(volume, lost)).isEqualTo(Step.AGAIN);
-    bench.change(
-        record ->
-            record.withMembership(
-                MembershipRules.withAdded(record.membership(), CopyBench.member(3))));
+    bench.change(record ->
+        record.withMembership(MembershipRules.withAdded(record.membership(), CopyBench.member(3))));
   }
 
   @Test
@@ -185,12 +182,9 @@ final class ReplicaReplacementTest {
     assertThat(replacement.reinstate(bench.volume())).as("no answer").isEmpty();
     bench.trouble = null;
     bench.putBack(2);
-    bench.change(
-        record ->
-            record.withMembership(
-                record
-                    .membership()
-                    .withMember(3, member -> member.withState(ReplicaState.IN_SYNC))));
+    bench.change(record ->
+        record.withMembership(
+            record.membership().withMember(3, member -> member.withState(ReplicaState.IN_SYNC))));
     assertThat(replacement.reinstate(bench.volume())).as("late").isEmpty();
   }
 

@@ -195,10 +195,9 @@ final class RevertedNodeTest implements Attention {
   /** No record knew better, so n1 was served, and n2 was replaced while it was away. */
   private void replaceTheCurrentReplica() throws Exception {
     bench.create(FailureMode.SOFT);
-    change(
-        it ->
-            it.withMember(2, second -> second.withState(ReplicaState.OUTDATED))
-                .withDurable(it.durable().withDeparture(member(2).incarnation(), OLD)));
+    change(it ->
+        it.withMember(2, second -> second.withState(ReplicaState.OUTDATED))
+            .withDurable(it.durable().withDeparture(member(2).incarnation(), OLD)));
     bench.change(it -> it.without(2));
     run(1, 2, 3);
     new ReplicaCollector(bench.cluster).collectOrphans(node(2));

@@ -303,20 +303,18 @@ final class ServicesTest {
             record.operations().creating().isPresent()
                 ? record.created()
                 : SnapshotChanges.next(record)
-                    .map(
-                        next ->
-                            SnapshotChanges.recorded(
-                                record,
-                                record
-                                    .membership()
-                                    .withSnapshots(
-                                        Stream.concat(
-                                                record.membership().snapshots().stream(),
-                                                Stream.of(
-                                                    new Snapshot(
-                                                        next.number(),
-                                                        Version.of(1, next.number()))))
-                                            .toList())))
+                    .map(next ->
+                        SnapshotChanges.recorded(
+                            record,
+                            record
+                                .membership()
+                                .withSnapshots(
+                                    Stream.concat(
+                                            record.membership().snapshots().stream(),
+                                            Stream.of(
+                                                new Snapshot(
+                                                    next.number(), Version.of(1, next.number()))))
+                                        .toList())))
                     .orElse(record));
   }
 

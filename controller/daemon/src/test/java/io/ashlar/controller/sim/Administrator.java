@@ -90,11 +90,9 @@ final class Administrator {
   /** Leaves these findings to the user who is dealing with them. */
   void repairExcept(Set<FindingCode> left) {
     timeline.run(Duration.ofMinutes(1));
-    follow(
-        it ->
-            !left.contains(it.kind())
-                && (it.severity() != Finding.Severity.INFO
-                    || it.kind() == FindingCode.NODE_CORDONED));
+    follow(it ->
+        !left.contains(it.kind())
+            && (it.severity() != Finding.Severity.INFO || it.kind() == FindingCode.NODE_CORDONED));
   }
 
   /** Leaves a shortage of space or nodes for the next faults to meet. */
@@ -352,12 +350,11 @@ final class Administrator {
             || truth.writes == 0
             || truth
                 .good()
-                .noneMatch(
-                    it ->
-                        it.node.up
-                            && it.isWhole()
-                            && (it.storedBytes > 0
-                                || site.record(volume).holds(it.replica, it.incarnation))),
+                .noneMatch(it ->
+                    it.node.up
+                        && it.isWhole()
+                        && (it.storedBytes > 0
+                            || site.record(volume).holds(it.replica, it.incarnation))),
         "the advice is to delete a volume that has its data: %s",
         truth);
     giveUp(volume);

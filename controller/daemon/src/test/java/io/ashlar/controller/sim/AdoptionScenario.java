@@ -189,11 +189,10 @@ final class AdoptionScenario {
         .filter(it -> !it.wantsPod && !old.of(it.volume.id).isEmpty() && world.claims.size() > 3)
         .filter(it -> old.all().size() > 1)
         .findFirst()
-        .ifPresent(
-            it -> {
-              timeline.note("user_deletes", it.name);
-              it.deleted = true;
-            });
+        .ifPresent(it -> {
+          timeline.note("user_deletes", it.name);
+          it.deleted = true;
+        });
   }
 
   private void removeFromKubernetes(ModelNode node) {
@@ -258,11 +257,10 @@ final class AdoptionScenario {
     Set<String> exposed =
         world.records().stream()
             .filter(it -> crashed && it.exists() && !it.membership().inSync().isEmpty())
-            .filter(
-                it ->
-                    it.membership().members().stream()
-                        .filter(Member::inSync)
-                        .allMatch(member -> member.node().equals(old.id)))
+            .filter(it ->
+                it.membership().members().stream()
+                    .filter(Member::inSync)
+                    .allMatch(member -> member.node().equals(old.id)))
             .map(it -> it.id().value())
             .collect(Collectors.toSet());
     Set<String> named =

@@ -157,11 +157,10 @@ final class Application {
             Optional.ofNullable(site.workloads.bound.get(claim))
                 .filter(_ -> !begun.getAsBoolean())
                 .flatMap(site::find)
-                .ifPresent(
-                    it -> {
-                      request(verb, claim, it, name);
-                      world.count("verb_" + verb);
-                    });
+                .ifPresent(it -> {
+                  request(verb, claim, it, name);
+                  world.count("verb_" + verb);
+                });
             return true;
           } catch (RefusedException refused) {
             timeline.note("verbs_refused", refused.getMessage());
@@ -279,13 +278,12 @@ final class Application {
 
   private List<VolumeRecord> standbysOf(VolumeId source) {
     return world.records().stream()
-        .filter(
-            it ->
-                it.visible()
-                    && RestoreChanges.active(it)
-                        .filter(Restore::follows)
-                        .filter(restore -> restore.source().volume().equals(source.value()))
-                        .isPresent())
+        .filter(it ->
+            it.visible()
+                && RestoreChanges.active(it)
+                    .filter(Restore::follows)
+                    .filter(restore -> restore.source().volume().equals(source.value()))
+                    .isPresent())
         .toList();
   }
 
@@ -390,12 +388,11 @@ final class Application {
     return site.find(volume)
         .filter(VolumeRecord::visible)
         .flatMap(RestoreChanges::unfinished)
-        .filter(
-            it ->
-                switch (it.phase()) {
-                  case RESTORING, DRILL, RESUMING -> false;
-                  default -> true;
-                })
+        .filter(it ->
+            switch (it.phase()) {
+              case RESTORING, DRILL, RESUMING -> false;
+              default -> true;
+            })
         .isPresent();
   }
 

@@ -54,12 +54,9 @@ final class AutoExpandScenario implements Claims, Events.Sink {
     install();
     write();
     timeline.runUntilCalm();
-    fileSystems.forEach(
-        it ->
-            Violation.require(
-                !it.wasFull || !it.blocked.isEmpty(),
-                "without a fault, a file system fills: %s",
-                it));
+    fileSystems.forEach(it ->
+        Violation.require(
+            !it.wasFull || !it.blocked.isEmpty(), "without a fault, a file system fills: %s", it));
     check();
     for (int episode = 0; episode < EPISODES; episode++) {
       disturb();

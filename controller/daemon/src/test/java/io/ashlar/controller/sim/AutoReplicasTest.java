@@ -142,13 +142,12 @@ final class AutoReplicasTest {
     }
     run.timeline.runUntilCalm();
     AtomicLong fewest = new AtomicLong(Long.MAX_VALUE);
-    run.everyRound(
-        () -> {
-          for (ModelClaim claim : world.claims) {
-            claim.volume.growthBytes = 1 << 20;
-            fewest.accumulateAndGet(claim.volume.good().count(), Math::min);
-          }
-        });
+    run.everyRound(() -> {
+      for (ModelClaim claim : world.claims) {
+        claim.volume.growthBytes = 1 << 20;
+        fewest.accumulateAndGet(claim.volume.good().count(), Math::min);
+      }
+    });
     for (ModelNode node : nodes) {
       run.timeline.note("drains", node);
       world.kubernetes.drain(node);

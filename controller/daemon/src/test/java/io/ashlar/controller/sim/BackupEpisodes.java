@@ -102,21 +102,15 @@ final class BackupEpisodes {
     scheduled(reader).stream()
         .filter(it -> target.manifests.containsKey(it.id()))
         .min(Comparator.comparingLong(BackupRecord::createdMillis))
-        .ifPresent(
-            backup -> {
-              reader.call(
-                  () ->
-                      reader
-                          .backups()
-                          .backups()
-                          .files()
-                          .read(backup, FileQuery.getDefaultInstance(), ""));
-              if (reader != site) {
-                var _ = listed(site);
-              } // until then only the pruner honours the lease
-              meanwhile.run();
-              target.open.clear();
-            });
+        .ifPresent(backup -> {
+          reader.call(() ->
+              reader.backups().backups().files().read(backup, FileQuery.getDefaultInstance(), ""));
+          if (reader != site) {
+            var _ = listed(site);
+          } // until then only the pruner honours the lease
+          meanwhile.run();
+          target.open.clear();
+        });
   }
 
   private static List<BackupRecord> scheduled(ModelSite at) {

@@ -20,14 +20,13 @@ record BranchEpisode(ModelSite site, Timeline timeline) {
     Optional<String> at =
         Optional.of(site.newName("app")).filter(_ -> site.world.random.nextBoolean());
     if (at.isPresent()) {
-      site.call(
-          () ->
-              site.services()
-                  .groupSnapshots()
-                  .create(
-                      at.get(),
-                      sources.stream().map(VolumeId::value).toList(),
-                      site.services().deadline()));
+      site.call(() ->
+          site.services()
+              .groupSnapshots()
+              .create(
+                  at.get(),
+                  sources.stream().map(VolumeId::value).toList(),
+                  site.services().deadline()));
       sources.forEach(site::write);
     }
     List<VolumeId> all = new ArrayList<>(sources);

@@ -110,14 +110,13 @@ final class CancellationTest {
   }
 
   private void rollBack(String snapshot) {
-    site.call(
-        () ->
-            site.services()
-                .rollbacks()
-                .rollBack(
-                    volume.value(),
-                    site.services().snapshots().requireByIdOrName(snapshot),
-                    OptionalLong.empty()));
+    site.call(() ->
+        site.services()
+            .rollbacks()
+            .rollBack(
+                volume.value(),
+                site.services().snapshots().requireByIdOrName(snapshot),
+                OptionalLong.empty()));
   }
 
   @Test

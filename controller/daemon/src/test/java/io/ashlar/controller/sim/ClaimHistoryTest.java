@@ -318,11 +318,10 @@ final class ClaimHistoryTest {
     settle();
     assertThat(site.reports("SplitBrain", volume)).isTrue();
 
-    site.call(
-        () ->
-            site.services()
-                .records()
-                .update(volume.value(), new Forks(site.services().histories())::acknowledged));
+    site.call(() ->
+        site.services()
+            .records()
+            .update(volume.value(), new Forks(site.services().histories())::acknowledged));
     settle();
     assertThat(site.reports("SplitBrain", volume)).isFalse();
   }

@@ -106,14 +106,13 @@ final class ClaimLife {
     write();
     site.stopPod(volume);
     site.await("pending snapshots", () -> SnapshotChanges.next(site.record(volume)).isEmpty());
-    site.call(
-        () ->
-            site.services()
-                .rollbacks()
-                .rollBack(
-                    volume.value(),
-                    site.services().snapshots().requireByIdOrName(snapshot),
-                    OptionalLong.empty()));
+    site.call(() ->
+        site.services()
+            .rollbacks()
+            .rollBack(
+                volume.value(),
+                site.services().snapshots().requireByIdOrName(snapshot),
+                OptionalLong.empty()));
     token = saved;
     rewound = true;
   }
@@ -126,17 +125,16 @@ final class ClaimLife {
     String to = byTime ? Instant.ofEpochMilli(moment.millis).toString() : oldest.name();
     String copy = site.newName("copy");
     return Map.entry(
-        site.get(
-                () ->
-                    site.services()
-                        .rewinds()
-                        .copy(
-                            volume.value(),
-                            to,
-                            copy,
-                            Optional.of(copy.hashCode() % 2 == 0 ? "linked" : "full"),
-                            Map.of(),
-                            site.services().deadline()))
+        site.get(() ->
+                site.services()
+                    .rewinds()
+                    .copy(
+                        volume.value(),
+                        to,
+                        copy,
+                        Optional.of(copy.hashCode() % 2 == 0 ? "linked" : "full"),
+                        Map.of(),
+                        site.services().deadline()))
             .volume()
             .id(),
         byTime ? moment.token : site.content(volume).tokenOf(oldest.number()));
@@ -152,13 +150,12 @@ final class ClaimLife {
                 Map.of("ashlar.io/replicas", "1"))
             .withSource(new VolumeRequest.FromVolume(volume.value()));
     Violation.require(
-        site.refusal(
-                () ->
-                    site.services()
-                        .volumes()
-                        .create(
-                            request.withSize(new SizeRange(1 << 20, 1 << 20)),
-                            site.services().deadline()))
+        site.refusal(() ->
+                site.services()
+                    .volumes()
+                    .create(
+                        request.withSize(new SizeRange(1 << 20, 1 << 20)),
+                        site.services().deadline()))
             .isPresent(),
         "a clone is smaller than its source");
     write();
@@ -166,11 +163,10 @@ final class ClaimLife {
         site.get(() -> site.services().volumes().create(request, site.services().deadline())).id();
     site.expect(clone, token, "in a clone that was refused at first");
     String snapshot = site.newName("mine");
-    site.call(
-        () -> {
-          var _ = site.write(clone);
-          site.client().snapshot(clone, snapshot);
-        });
+    site.call(() -> {
+      var _ = site.write(clone);
+      site.client().snapshot(clone, snapshot);
+    });
     site.purge(clone);
   }
 

@@ -86,10 +86,9 @@ final class CloneScenario {
                     linked ? "linked" : "full"))
             .withSource(new VolumeRequest.FromVolume(source.volume.id.value()));
     timeline.note("clones", claim.name);
-    repeat(
-        () ->
-            claim.volume =
-                world.truth(services().volumes().create(request, services().deadline()).id()));
+    repeat(() ->
+        claim.volume =
+            world.truth(services().volumes().create(request, services().deadline()).id()));
     claim.wantsPod = world.random.nextBoolean();
     world.claims.add(claim);
     clone = claim;
@@ -174,10 +173,9 @@ final class CloneScenario {
     if (world.random.nextBoolean()) {
       timeline.note("source_changes_refused", source.name);
       Violation.require(
-          !succeeds(
-              () ->
-                  LinkedClones.set(
-                      services(), source.volume.id, "replicas", "" + (source.replicas - 1))),
+          !succeeds(() ->
+              LinkedClones.set(
+                  services(), source.volume.id, "replicas", "" + (source.replicas - 1))),
           "a source may drop a replica that its clone shares");
       timeline.runUntilCalm();
       Violation.require(
@@ -188,11 +186,10 @@ final class CloneScenario {
     }
     timeline.note("flattenings", clone.name);
     repeat(() -> LinkedClones.set(services(), clone.volume.id, "clone-mode", "full"));
-    repeat(
-        () ->
-            services()
-                .snapshots()
-                .delete(services().snapshots().requireByIdOrName("of-" + clone.name).id()));
+    repeat(() ->
+        services()
+            .snapshots()
+            .delete(services().snapshots().requireByIdOrName("of-" + clone.name).id()));
   }
 
   private void requireHydrating(String why) {

@@ -102,11 +102,9 @@ final class ConvergenceChecks {
     List<ModelReplica> good =
         truth
             .good()
-            .filter(
-                it ->
-                    members.stream()
-                        .anyMatch(
-                            member -> member.inSync() && member.incarnation() == it.incarnation))
+            .filter(it ->
+                members.stream()
+                    .anyMatch(member -> member.inSync() && member.incarnation() == it.incarnation))
             .toList();
     long nodes = good.stream().map(it -> it.node).distinct().count();
     Supplier<String> state =
@@ -181,10 +179,9 @@ final class ConvergenceChecks {
         List<ModelReplica> others = good.stream().filter(it -> it != replica).toList();
         require(
             world.nodes.values().stream()
-                .noneMatch(
-                    node ->
-                        others.stream().noneMatch(it -> it.node == node)
-                            && fits(node, diskClass, replica.bytes())),
+                .noneMatch(node ->
+                    others.stream().noneMatch(it -> it.node == node)
+                        && fits(node, diskClass, replica.bytes())),
             "a replica does not move to its class",
             state);
         require(findings.contains("DiskClassBlocked"), "no finding explains the class", state);

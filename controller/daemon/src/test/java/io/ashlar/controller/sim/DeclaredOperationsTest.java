@@ -136,13 +136,12 @@ final class DeclaredOperationsTest {
   }
 
   private void cancel(String id) {
-    site.call(
-        () ->
-            site.operations()
-                .cancel(
-                    site.operations().find(id, OperationService.Visibility.ALL).orElseThrow(),
-                    false,
-                    site.services().deadline()));
+    site.call(() ->
+        site.operations()
+            .cancel(
+                site.operations().find(id, OperationService.Visibility.ALL).orElseThrow(),
+                false,
+                site.services().deadline()));
   }
 
   /** The backup is of the moment before the request, and so has the store's present age. */
@@ -232,9 +231,8 @@ final class DeclaredOperationsTest {
             "is not in the trash",
             new OperationSpec.Branch("preview", app.claims, null, null, null),
             "does not exist");
-    refusals.forEach(
-        (verb, message) ->
-            assertIdle(OperationManifest.of(site, verb).in("bank"), "Failed", message));
+    refusals.forEach((verb, message) ->
+        assertIdle(OperationManifest.of(site, verb).in("bank"), "Failed", message));
   }
 
   @Test

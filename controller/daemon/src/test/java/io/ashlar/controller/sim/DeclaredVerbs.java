@@ -72,9 +72,8 @@ final class DeclaredVerbs {
     Set<String> all = new HashSet<>();
     for (VolumeRecord volume : world.records()) {
       Rewind.unfinished(volume)
-          .map(
-              it ->
-                  it.group().map(Rewind.Group::id).orElse(volume.id() + "/" + it.requestedMillis()))
+          .map(it ->
+              it.group().map(Rewind.Group::id).orElse(volume.id() + "/" + it.requestedMillis()))
           .ifPresent(all::add);
       Replacement.unfinished(volume)
           .map(it -> it.displaced() + " " + it.requestedMillis())

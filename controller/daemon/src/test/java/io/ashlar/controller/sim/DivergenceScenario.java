@@ -124,10 +124,9 @@ final class DivergenceScenario {
         case 0 -> limit = Comparison.INTERVAL.plusDays(5);
         case 1 -> site.call(() -> site.client().verify(claim.volume.id));
         default ->
-            site.call(
-                () ->
-                    ComparisonRequests.onNode(
-                        world.controllers.any().cluster().volumes(), inSync().getFirst().node.id));
+            site.call(() ->
+                ComparisonRequests.onNode(
+                    world.controllers.any().cluster().volumes(), inSync().getFirst().node.id));
       }
     }
     boolean interrupted = world.random.nextBoolean();
@@ -162,15 +161,13 @@ final class DivergenceScenario {
   /** From a release without comparisons, whose records lack the field. */
   private void upgrade() {
     timeline.note("upgrades", "");
-    site.call(
-        () ->
-            world
-                .controllers
-                .any()
-                .cluster()
-                .volumes()
-                .update(
-                    VolumeKeys.ofName(record().spec().name()), DivergenceScenario::neverCompared));
+    site.call(() ->
+        world
+            .controllers
+            .any()
+            .cluster()
+            .volumes()
+            .update(VolumeKeys.ofName(record().spec().name()), DivergenceScenario::neverCompared));
     site.restartController();
     for (ModelNode node : world.nodes.values()) {
       node.stop();
@@ -199,10 +196,9 @@ final class DivergenceScenario {
     List<Finding> findings = site.get(() -> site.client().findings());
     Violation.require(
         findings.stream()
-            .anyMatch(
-                it ->
-                    it.kind() == FindingCode.REPLICAS_DIFFER
-                        && it.severity() == Finding.Severity.CRITICAL),
+            .anyMatch(it ->
+                it.kind() == FindingCode.REPLICAS_DIFFER
+                    && it.severity() == Finding.Severity.CRITICAL),
         "a difference is not reported: %s",
         findings);
     if (record().membership().inUse()) {

@@ -171,12 +171,11 @@ final class DrillScenario {
         ending = () -> holders.forEach(ModelNode::start);
       }
       case 1 ->
-          drilled.ifPresent(
-              it -> {
-                timeline.note("drilled_backups_deleted", it.id());
-                proofs.remove(it.volumeId());
-                backups().backups().delete(it);
-              });
+          drilled.ifPresent(it -> {
+            timeline.note("drilled_backups_deleted", it.id());
+            proofs.remove(it.volumeId());
+            backups().backups().delete(it);
+          });
       case 2 -> {
         timeline.note("target_outages", "");
         movers.targetDown = true;
@@ -222,15 +221,13 @@ final class DrillScenario {
         ended(backup, backup.drill().orElseThrow());
       }
     }
-    proofs.forEach(
-        (volume, snapshot) ->
-            Violation.require(
-                records.stream()
-                    .anyMatch(
-                        it ->
-                            it.volumeId().equals(volume) && it.snapshot() == snapshot && it.good()),
-                "retention has deleted the last proven backup of %s",
-                volume));
+    proofs.forEach((volume, snapshot) ->
+        Violation.require(
+            records.stream()
+                .anyMatch(
+                    it -> it.volumeId().equals(volume) && it.snapshot() == snapshot && it.good()),
+            "retention has deleted the last proven backup of %s",
+            volume));
     long filling =
         world.records().stream()
             .filter(it -> RestoreChanges.isScratch(it) && it.membership().attachment().isPresent())
@@ -285,10 +282,8 @@ final class DrillScenario {
     for (DrillState state : backups().schedules().drills()) {
       List<BackupRecord> backups =
           seen.values().stream()
-              .filter(
-                  it ->
-                      !earlier.contains(it.id())
-                          && it.volumeId().equals(state.volume().id().value()))
+              .filter(it ->
+                  !earlier.contains(it.id()) && it.volumeId().equals(state.volume().id().value()))
               .sorted(Comparator.comparingInt(BackupRecord::snapshot))
               .toList();
       if (backups.stream()

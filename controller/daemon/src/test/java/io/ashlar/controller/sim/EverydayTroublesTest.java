@@ -44,12 +44,11 @@ final class EverydayTroublesTest {
   void install() {
     NodeChannels movers = site.world.controllers.channels;
     DirectChannel emptyBucket =
-        new DirectChannel(
-            _ -> {
-              throw io.grpc.Status.FAILED_PRECONDITION
-                  .withDescription("there is no backup repository at the target")
-                  .asRuntimeException();
-            });
+        new DirectChannel(_ -> {
+          throw io.grpc.Status.FAILED_PRECONDITION
+              .withDescription("there is no backup repository at the target")
+              .asRuntimeException();
+        });
     site.world.controllers.channels = node -> emptied ? Optional.of(emptyBucket) : movers.to(node);
     timeline.runUntilCalm();
     site.addTarget();
@@ -63,15 +62,13 @@ final class EverydayTroublesTest {
 
   private NodeStats reporting(NodeStatsReply.Builder reply) {
     List<Object> replies = List.of(reply.build());
-    return new NodeStats(
-        _ ->
-            Optional.of(
-                new DirectChannel(
-                    _ -> {
-                      synchronized (timeline) { // not while the simulation runs
-                        return replies;
-                      }
-                    })));
+    return new NodeStats(_ ->
+        Optional.of(
+            new DirectChannel(_ -> {
+              synchronized (timeline) { // not while the simulation runs
+                return replies;
+              }
+            })));
   }
 
   @Test
@@ -151,11 +148,8 @@ final class EverydayTroublesTest {
   void aDeletedVolumeOnAbsentNodesIsUnavailableOnlyForAUsersSnapshot(boolean usersSnapshot) {
     var _ = site.backUp(volume);
     if (usersSnapshot) {
-      site.call(
-          () ->
-              site.services()
-                  .snapshots()
-                  .create(volume.value(), "kept", site.services().deadline()));
+      site.call(() ->
+          site.services().snapshots().create(volume.value(), "kept", site.services().deadline()));
     }
     site.stopPod(volume);
     site.world.loop.clockError = Duration.ofDays(30);

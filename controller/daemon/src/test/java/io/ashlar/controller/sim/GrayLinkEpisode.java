@@ -56,10 +56,9 @@ final class GrayLinkEpisode {
         && !claim.volume.content.quiet
         && world
             .record(claim.name)
-            .filter(
-                it ->
-                    it.membership().inSyncNodes() > Math.max(2, it.spec().copiesToWrite())
-                        && it.spec().copiesToWrite() > 1)
+            .filter(it ->
+                it.membership().inSyncNodes() > Math.max(2, it.spec().copiesToWrite())
+                    && it.spec().copiesToWrite() > 1)
             .isPresent();
   }
 

@@ -71,10 +71,9 @@ final class HealingChecks {
         .truth(record.id())
         .good()
         .filter(it -> it.node.up && works(it.pool))
-        .filter(
-            it ->
-                record.replicas().stream()
-                    .anyMatch(member -> member.inSync() && member.incarnation() == it.incarnation))
+        .filter(it ->
+            record.replicas().stream()
+                .anyMatch(member -> member.inSync() && member.incarnation() == it.incarnation))
         .toList();
   }
 

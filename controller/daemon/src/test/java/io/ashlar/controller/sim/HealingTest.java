@@ -86,13 +86,10 @@ final class HealingTest {
 
   static Stream<Arguments> changes() {
     return Stream.of(Pending.values())
-        .flatMap(
-            pending ->
-                LOSSES.stream()
-                    .flatMap(
-                        loss ->
-                            Stream.of("soft", "hard")
-                                .map(mode -> Arguments.of(pending, loss, mode))));
+        .flatMap(pending ->
+            LOSSES.stream()
+                .flatMap(loss ->
+                    Stream.of("soft", "hard").map(mode -> Arguments.of(pending, loss, mode))));
   }
 
   @ParameterizedTest
@@ -166,9 +163,8 @@ final class HealingTest {
 
   private VolumeId mounted(int replicas, String failureMode) {
     VolumeId volume =
-        site.get(
-            () ->
-                site.client().create("data", ModelSite.GIB, replicas, failureMode, Duration.ZERO));
+        site.get(() ->
+            site.client().create("data", ModelSite.GIB, replicas, failureMode, Duration.ZERO));
     site.workloads.bind("data", volume);
     ModelWorkloads.Pod pod = site.workloads.new Pod("data");
     pod.pinned = Optional.of(world.truth(volume).replicas.getFirst().node);

@@ -78,10 +78,9 @@ final class HealthChecks {
             && world
                 .controllers
                 .leader()
-                .filter(
-                    it ->
-                        it.cluster().isVerified(record)
-                            && it.cluster().health().of(record).has(VolumeFault.Kind.DATA_LOST))
+                .filter(it ->
+                    it.cluster().isVerified(record)
+                        && it.cluster().health().of(record).has(VolumeFault.Kind.DATA_LOST))
                 .isPresent();
     Since since = reportedLost.get(truth.id);
     if (truth.good().findAny().isPresent() || (!reported && !isLong(since))) {

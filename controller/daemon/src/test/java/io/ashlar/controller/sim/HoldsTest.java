@@ -140,14 +140,13 @@ final class HoldsTest {
     VolumeId first = claim("db", Map.of());
     BackupRecord seed = site.backUp(first);
     VolumeId standby =
-        site.get(
-                () ->
-                    site.restores()
-                        .create(
-                            VolumeRequest.of("standby", SizeRange.ANY, SimClient.USE, Map.of()),
-                            seed,
-                            true,
-                            ""))
+        site.get(() ->
+                site.restores()
+                    .create(
+                        VolumeRequest.of("standby", SizeRange.ANY, SimClient.USE, Map.of()),
+                        seed,
+                        true,
+                        ""))
             .id();
     timeline.runUntilCalm();
     assertThat(site.reports("StandbyStuck", standby)).isFalse();

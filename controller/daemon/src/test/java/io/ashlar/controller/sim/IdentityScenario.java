@@ -333,9 +333,8 @@ final class IdentityScenario {
     private void requireFinding(List<Finding> findings, ModelNode node, FindingCode... codes) {
       Violation.require(
           findings.stream()
-              .anyMatch(
-                  it ->
-                      Set.of(codes).contains(it.kind()) && it.message().contains(node.id.value())),
+              .anyMatch(it ->
+                  Set.of(codes).contains(it.kind()) && it.message().contains(node.id.value())),
           "no finding %s names %s: %s",
           List.of(codes),
           node,
@@ -402,13 +401,12 @@ final class IdentityScenario {
       operator.repair(started, victim, store != Store.CURRENT);
       snapshots.forEach(this::requireSnapshot);
       unwitnessed.forEach(this::acceptAsItIs);
-      savable.forEach(
-          (volume, writes) ->
-              Violation.require(
-                  world.claimOf(volume.id).isPresent() && volume.writes >= writes,
-                  "the advice has lost writes that a disk still had: %s had %d",
-                  volume,
-                  writes));
+      savable.forEach((volume, writes) ->
+          Violation.require(
+              world.claimOf(volume.id).isPresent() && volume.writes >= writes,
+              "the advice has lost writes that a disk still had: %s had %d",
+              volume,
+              writes));
       world.count(savable.size() == world.claims.size() ? "all_data_saved" : "some_data_lost");
     }
 

@@ -199,13 +199,12 @@ final class LargeCluster {
   /** The replicas that are missing on running nodes, whatever the records say. */
   long missingReplicas() {
     return volumes.stream()
-        .mapToLong(
-            claim ->
-                Math.max(
-                    0,
-                    claim.replicas
-                        + 1
-                        - claim.volume.good().filter(it -> it.node.up && it.isWhole()).count()))
+        .mapToLong(claim ->
+            Math.max(
+                0,
+                claim.replicas
+                    + 1
+                    - claim.volume.good().filter(it -> it.node.up && it.isWhole()).count()))
         .sum();
   }
 
@@ -243,17 +242,16 @@ final class LargeCluster {
       List<ModelClaim> claims = List.copyOf(pods.getOrDefault(node, Map.of()).values());
       claims.forEach(claim -> listedOn.put(claim.name, node));
       return claims.stream()
-          .map(
-              it ->
-                  new Workload(
-                      "sim",
-                      it.name,
-                      it.name,
-                      Set.of(it.volume.id),
-                      true,
-                      false,
-                      Workload.Fencing.DEFAULT,
-                      false))
+          .map(it ->
+              new Workload(
+                  "sim",
+                  it.name,
+                  it.name,
+                  Set.of(it.volume.id),
+                  true,
+                  false,
+                  Workload.Fencing.DEFAULT,
+                  false))
           .toList();
     }
 

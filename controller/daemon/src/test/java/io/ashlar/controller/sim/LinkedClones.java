@@ -109,14 +109,13 @@ final class LinkedClones {
   }
 
   void check() {
-    tokens.forEach(
-        (clone, token) -> {
-          site.expect(clone, token, "in a linked clone");
-          Violation.require(
-              flattened.contains(clone)
-                  || site.world.truth(clone).replicas.stream().allMatch(it -> it.shares),
-              "a linked clone has copied its source: %s",
-              site.world.truth(clone));
-        });
+    tokens.forEach((clone, token) -> {
+      site.expect(clone, token, "in a linked clone");
+      Violation.require(
+          flattened.contains(clone)
+              || site.world.truth(clone).replicas.stream().allMatch(it -> it.shares),
+          "a linked clone has copied its source: %s",
+          site.world.truth(clone));
+    });
   }
 }

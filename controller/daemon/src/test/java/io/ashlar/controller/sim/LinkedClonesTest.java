@@ -101,10 +101,9 @@ final class LinkedClonesTest {
     site.world.addNode("zone2", ModelSite.POOL_BYTES);
     timeline.runUntilCalm();
     for (VolumeId volume : List.of(image, clone)) {
-      site.call(
-          () ->
-              LinkedClones.set(
-                  site.services(), volume, "node-selector", "topology.kubernetes.io/zone!=zone0"));
+      site.call(() ->
+          LinkedClones.set(
+              site.services(), volume, "node-selector", "topology.kubernetes.io/zone!=zone0"));
     }
     timeline.runUntilCalm();
 

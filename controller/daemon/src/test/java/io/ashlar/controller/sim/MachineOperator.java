@@ -175,10 +175,9 @@ final class MachineOperator {
   private void replaceIfStranger(ModelMachine machine) {
     boolean refused =
         findings().stream()
-            .anyMatch(
-                it ->
-                    it.kind() == FindingCode.CLUSTER_ID_MISMATCH
-                        && it.message().contains(machine.node.id.value()));
+            .anyMatch(it ->
+                it.kind() == FindingCode.CLUSTER_ID_MISMATCH
+                    && it.message().contains(machine.node.id.value()));
     boolean minority =
         machines.stream().filter(it -> it.cluster().equals(machine.cluster())).count() == 1;
     if (refused && minority && machine.node.all().isEmpty()) {

@@ -155,9 +155,8 @@ final class MirrorRefusalsTest {
     east.awaitFreshData(west);
     assertThat(first.world.counters).containsEntry("standbys_rewritten", 2L);
     east.claims()
-        .forEach(
-            (claim, volume) ->
-                assertThat(first.content(volume).token()).isEqualTo(tokens.get(claim)));
+        .forEach((claim, volume) ->
+            assertThat(first.content(volume).token()).isEqualTo(tokens.get(claim)));
     assertThat(
             target.manifests.values().stream()
                 .filter(it -> it.name().startsWith("demoted-"))

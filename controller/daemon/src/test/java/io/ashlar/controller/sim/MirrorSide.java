@@ -186,15 +186,14 @@ final class MirrorSide {
             .orElse(List.of())) {
       site.find(member.volume())
           .filter(VolumeRecord::visible)
-          .ifPresent(
-              standby ->
-                  Violation.require(
-                      member
-                          .snapshotIn(standby)
-                          .map(it -> site.content(standby.id()).tokenOf(it.number()))
-                          .equals(Optional.of(target.tokens.get(member.backup().backup()))),
-                      "the standby of %s cannot return to its mirror's instant",
-                      member.name()));
+          .ifPresent(standby ->
+              Violation.require(
+                  member
+                      .snapshotIn(standby)
+                      .map(it -> site.content(standby.id()).tokenOf(it.number()))
+                      .equals(Optional.of(target.tokens.get(member.backup().backup()))),
+                  "the standby of %s cannot return to its mirror's instant",
+                  member.name()));
     }
     Violation.require(
         !site.world.counters.containsKey("increments_on_other_data"),

@@ -196,14 +196,13 @@ final class MixedScenario {
 
   private void damage() {
     BackupRecord backup =
-        east.get(
-            () -> {
-              List<BackupRecord> all =
-                  east.backups().backups().list().stream()
-                      .filter(it -> it.good() && !it.manifest().schedule().isEmpty())
-                      .toList();
-              return all.isEmpty() ? null : east.world.pick(all);
-            });
+        east.get(() -> {
+          List<BackupRecord> all =
+              east.backups().backups().list().stream()
+                  .filter(it -> it.good() && !it.manifest().schedule().isEmpty())
+                  .toList();
+          return all.isEmpty() ? null : east.world.pick(all);
+        });
     if (backup != null) {
       target.damaged.add(backup.id());
       east.call(() -> east.backups().backups().verify(backup));
@@ -226,12 +225,11 @@ final class MixedScenario {
         () ->
             east.world.records().stream()
                 .filter(it -> it.visible() && it.spec().copies() > 1)
-                .allMatch(
-                    volume ->
-                        volume.replicas().stream()
-                                .filter(it -> it.inSync() && !it.node().equals(node.id))
-                                .count()
-                            == volume.spec().copies()));
+                .allMatch(volume ->
+                    volume.replicas().stream()
+                            .filter(it -> it.inSync() && !it.node().equals(node.id))
+                            .count()
+                        == volume.spec().copies()));
     pool.hungSinceNanos = Optional.empty();
   }
 
@@ -303,14 +301,11 @@ final class MixedScenario {
     } else if (RecoveredRollback.isInDoubt(site.record(volume))) {
       timeline.note("rollbacks_confirmed", volume);
       String to = SnapshotIds.of(volume, site.record(volume).membership().rollback());
-      site.call(
-          () ->
-              site.services()
-                  .rollbacks()
-                  .rollBack(
-                      volume.value(),
-                      site.services().snapshots().require(to),
-                      OptionalLong.empty()));
+      site.call(() ->
+          site.services()
+              .rollbacks()
+              .rollBack(
+                  volume.value(), site.services().snapshots().require(to), OptionalLong.empty()));
     }
   }
 }

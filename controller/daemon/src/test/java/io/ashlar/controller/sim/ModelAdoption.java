@@ -167,12 +167,10 @@ final class ModelAdoption {
   void superseded() {
     Violation.require(
         node.all().stream()
-            .noneMatch(
-                replica ->
-                    world.records().stream()
-                        .flatMap(it -> it.replicas().stream())
-                        .anyMatch(
-                            it -> it.node().equals(node.id) && it.replica() == replica.replica)),
+            .noneMatch(replica ->
+                world.records().stream()
+                    .flatMap(it -> it.replicas().stream())
+                    .anyMatch(it -> it.node().equals(node.id) && it.replica() == replica.replica)),
         "node %s is stopped, though a record names its replica",
         node.id);
     world.count("nodes_superseded");
@@ -217,14 +215,12 @@ final class ModelAdoption {
       return Optional.of("the owner accepts connections");
     }
     return wanted.stream()
-        .filter(
-            each ->
-                attached.stream()
-                    .noneMatch(
-                        it ->
-                            it.id == each.getId()
-                                && it.lsn >= each.getDurableLsn()
-                                && request.getLabelsList().contains(it.label)))
+        .filter(each ->
+            attached.stream()
+                .noneMatch(it ->
+                    it.id == each.getId()
+                        && it.lsn >= each.getDurableLsn()
+                        && request.getLabelsList().contains(it.label)))
         .map(_ -> "a disk is missing or outdated")
         .findFirst();
   }

@@ -106,16 +106,15 @@ class ModelAgents implements NodeAgents {
   @Override
   public List<Replica> listReplicas(NodeId node) throws AgentException {
     return reach(node).all().stream()
-        .map(
-            it ->
-                new Replica(
-                    it.volume.id,
-                    it.replica,
-                    it.incarnation,
-                    it.promise.epoch(),
-                    it.promise.lineage(),
-                    it.needsSource,
-                    it.isWhole()))
+        .map(it ->
+            new Replica(
+                it.volume.id,
+                it.replica,
+                it.incarnation,
+                it.promise.epoch(),
+                it.promise.lineage(),
+                it.needsSource,
+                it.isWhole()))
         .toList();
   }
 
@@ -263,14 +262,13 @@ class ModelAgents implements NodeAgents {
     }
     return taken
         .get()
-        .orElseThrow(
-            () ->
-                new AgentException(
-                    AgentException.Kind.FAILED,
-                    ref.node(),
-                    "the snapshot",
-                    "the coordinator does not serve",
-                    null));
+        .orElseThrow(() ->
+            new AgentException(
+                AgentException.Kind.FAILED,
+                ref.node(),
+                "the snapshot",
+                "the coordinator does not serve",
+                null));
   }
 
   @Override

@@ -143,10 +143,9 @@ final class ModelClones extends ModelAgents {
       node.changed(replica);
       world.count("clones_lost_source");
       if (world.records().stream()
-          .noneMatch(
-              it ->
-                  it.id().equals(replica.volume.id)
-                      && !it.membership().inSync().contains(replica.replica))) {
+          .noneMatch(it ->
+              it.id().equals(replica.volume.id)
+                  && !it.membership().inSync().contains(replica.replica))) {
         world.count("in_sync_clones_lost_source");
       }
       return true;

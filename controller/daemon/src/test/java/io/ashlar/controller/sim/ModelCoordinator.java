@@ -211,11 +211,8 @@ final class ModelCoordinator {
     }
     List<Member> faulty =
         inSync().stream()
-            .filter(
-                it ->
-                    reach(it)
-                        .filter(replica -> !replica.shardMissing && !wentBack(replica))
-                        .isEmpty())
+            .filter(it ->
+                reach(it).filter(replica -> !replica.shardMissing && !wentBack(replica)).isEmpty())
             .toList();
     if (faulty.size() == inSync().size()) {
       reload = true;
@@ -546,9 +543,8 @@ final class ModelCoordinator {
     membership().stream()
         .flatMap(it -> it.members().stream())
         .filter(member -> member.state() == ReplicaState.SYNCING)
-        .forEach(
-            member ->
-                reach(member).ifPresent(replica -> done.put(member.replica(), replica.bytes())));
+        .forEach(member ->
+            reach(member).ifPresent(replica -> done.put(member.replica(), replica.bytes())));
     return done;
   }
 }

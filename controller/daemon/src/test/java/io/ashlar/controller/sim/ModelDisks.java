@@ -47,13 +47,12 @@ final class ModelDisks {
   List<DependencyReport> smartWarnings() {
     return disks.values().stream()
         .filter(it -> it.getState() == Disk.State.IN_USE || it.getState() == Disk.State.DRAINED)
-        .map(
-            it ->
-                DependencyReport.newBuilder()
-                    .setKind("DISK")
-                    .setCondition("FAILING")
-                    .setName(it.getPath())
-                    .build())
+        .map(it ->
+            DependencyReport.newBuilder()
+                .setKind("DISK")
+                .setCondition("FAILING")
+                .setName(it.getPath())
+                .build())
         .toList();
   }
 }

@@ -38,14 +38,13 @@ final class ModelHookPods implements HookPods {
   }
 
   void checkRound() {
-    frozen.forEach(
-        (pod, freeze) -> {
-          world.activity++;
-          Violation.require(
-              world.loop.since(freeze.sinceNanos).compareTo(FROZEN_MAX) < 0,
-              "a pod stays frozen: %s",
-              pod);
-        });
+    frozen.forEach((pod, freeze) -> {
+      world.activity++;
+      Violation.require(
+          world.loop.since(freeze.sinceNanos).compareTo(FROZEN_MAX) < 0,
+          "a pod stays frozen: %s",
+          pod);
+    });
   }
 
   private static HookPod pod(String claim) {
@@ -98,11 +97,10 @@ final class ModelHookPods implements HookPods {
     }
     Optional.ofNullable(frozen.remove(pod.name()))
         .filter(_ -> !preTimesOut)
-        .ifPresent(
-            freeze ->
-                taken.stream()
-                    .filter(it -> !freeze.earlierSnapshots.contains(it))
-                    .forEach(consistent::add));
+        .ifPresent(freeze ->
+            taken.stream()
+                .filter(it -> !freeze.earlierSnapshots.contains(it))
+                .forEach(consistent::add));
     return Optional.empty();
   }
 }

@@ -124,17 +124,16 @@ final class ModelKubernetes
   @Override
   public Optional<Machine> cached(NodeId id) {
     return Optional.ofNullable(deletedNodes.contains(id) ? null : world.nodes.get(id))
-        .map(
-            node ->
-                new Machine(
-                    node.up
-                        || node.hostSurvives
-                        || world.loop.since(node.stoppedAtNanos).compareTo(notReadyAfter) < 0,
-                    cordoned.contains(id),
-                    true,
-                    quarantined.contains(id),
-                    labels(node),
-                    ""));
+        .map(node ->
+            new Machine(
+                node.up
+                    || node.hostSurvives
+                    || world.loop.since(node.stoppedAtNanos).compareTo(notReadyAfter) < 0,
+                cordoned.contains(id),
+                true,
+                quarantined.contains(id),
+                labels(node),
+                ""));
   }
 
   private Map<String, String> labels(ModelNode node) {
@@ -162,13 +161,12 @@ final class ModelKubernetes
   @Override
   public Optional<NodeLease> lease(NodeId node) {
     return read(node)
-        .map(
-            it ->
-                new NodeLease(
-                    world.nodes.get(node).up || world.nodes.get(node).hostSurvives
-                        ? Long.toString(world.loop.now())
-                        : "",
-                    Duration.ofSeconds(40)));
+        .map(it ->
+            new NodeLease(
+                world.nodes.get(node).up || world.nodes.get(node).hostSurvives
+                    ? Long.toString(world.loop.now())
+                    : "",
+                Duration.ofSeconds(40)));
   }
 
   @Override
@@ -191,17 +189,16 @@ final class ModelKubernetes
   private List<Workload> claimPods(NodeId node) {
     return world.claims.stream()
         .filter(claim -> claim.podNode != null && claim.podNode.id.equals(node))
-        .map(
-            claim ->
-                new Workload(
-                    "sim",
-                    claim.name,
-                    claim.name,
-                    Set.of(claim.volume.id),
-                    true,
-                    false,
-                    fencing,
-                    claim.terminatingOn == claim.podNode))
+        .map(claim ->
+            new Workload(
+                "sim",
+                claim.name,
+                claim.name,
+                Set.of(claim.volume.id),
+                true,
+                false,
+                fencing,
+                claim.terminatingOn == claim.podNode))
         .toList();
   }
 

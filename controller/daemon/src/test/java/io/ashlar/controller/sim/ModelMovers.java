@@ -300,10 +300,8 @@ final class ModelMovers implements NodeChannels {
     VolumeId volume = new VolumeId(access.getVolumeId());
     boolean attached =
         world.records().stream()
-            .anyMatch(
-                it ->
-                    it.id().equals(volume)
-                        && it.membership().generation() == access.getGeneration());
+            .anyMatch(it ->
+                it.id().equals(volume) && it.membership().generation() == access.getGeneration());
     ModelReplica replica = job.node.replicas.get(volume);
     if (!attached || replica == null || !replica.isWhole()) {
       return interrupted(job, "the volume is fenced or lost");

@@ -326,14 +326,13 @@ final class ModelNode {
   private List<DependencyReport> hungDisks() {
     return pools.values().stream()
         .filter(it -> it.hungSinceNanos.isPresent())
-        .map(
-            it ->
-                DependencyReport.newBuilder()
-                    .setKind("DISK")
-                    .setCondition("STALLED")
-                    .setPool(it.diskClass)
-                    .setMillis(world.loop.since(it.hungSinceNanos.orElseThrow()).toMillis())
-                    .build())
+        .map(it ->
+            DependencyReport.newBuilder()
+                .setKind("DISK")
+                .setCondition("STALLED")
+                .setPool(it.diskClass)
+                .setMillis(world.loop.since(it.hungSinceNanos.orElseThrow()).toMillis())
+                .build())
         .toList();
   }
 

@@ -175,17 +175,15 @@ final class ModelPoolClaims implements PoolClaims {
   @Override
   public List<Claim> all() {
     return disks.stream()
-        .map(
-            it ->
-                new Claim(
-                    "ashlar",
-                    it.name,
-                    it.zone.isEmpty() ? "" : "pv-" + it.name,
-                    it.deleting,
-                    it.portable && !it.zone.isEmpty(),
-                    !it.zone.isEmpty(),
-                    (_, has) ->
-                        it.zone.isEmpty() || it.zone.equals(has.get(PlacementRequest.ZONE))))
+        .map(it ->
+            new Claim(
+                "ashlar",
+                it.name,
+                it.zone.isEmpty() ? "" : "pv-" + it.name,
+                it.deleting,
+                it.portable && !it.zone.isEmpty(),
+                !it.zone.isEmpty(),
+                (_, has) -> it.zone.isEmpty() || it.zone.equals(has.get(PlacementRequest.ZONE))))
         .toList();
   }
 

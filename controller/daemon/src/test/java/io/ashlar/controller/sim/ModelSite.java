@@ -245,30 +245,28 @@ final class ModelSite {
     List<T> result = new ArrayList<>();
     List<String> waits = new ArrayList<>(List.of(""));
     boolean ended =
-        runUntil(
-            () -> {
-              try {
-                return result.add(request.get());
-              } catch (RefusedException refused) {
-                if (refused.kind() != RefusedException.Kind.IN_PROGRESS
-                    && refused.kind() != RefusedException.Kind.UNREACHABLE) {
-                  throw refused;
-                }
-                waits.add(refused.getMessage());
-                return false;
-              }
-            });
+        runUntil(() -> {
+          try {
+            return result.add(request.get());
+          } catch (RefusedException refused) {
+            if (refused.kind() != RefusedException.Kind.IN_PROGRESS
+                && refused.kind() != RefusedException.Kind.UNREACHABLE) {
+              throw refused;
+            }
+            waits.add(refused.getMessage());
+            return false;
+          }
+        });
     Violation.require(ended, "a request does not end: %s", waits.getLast());
     return result.getFirst();
   }
 
   void call(Runnable request) {
     var _ =
-        get(
-            () -> {
-              request.run();
-              return true;
-            });
+        get(() -> {
+          request.run();
+          return true;
+        });
   }
 
   /** The message with which the request is refused; empty if it succeeds. */
@@ -314,11 +312,10 @@ final class ModelSite {
         get(() ->
                 new CsiBackups(backups())
                     .restoreClaim(request)
-                    .orElseGet(
-                        () ->
-                            services()
-                                .volumes()
-                                .create(CsiCalls.volumeRequest(request), services().deadline())))
+                    .orElseGet(() ->
+                        services()
+                            .volumes()
+                            .create(CsiCalls.volumeRequest(request), services().deadline())))
             .id();
     content(volume).bytes = GIB;
     bind(volume, claim);
@@ -472,16 +469,14 @@ final class ModelSite {
   }
 
   BackupRecord awaitBackup(String id, Predicate<BackupRecord> wanted) {
-    return get(
-        () ->
-            backups().backups().list().stream()
-                .filter(it -> it.id().equals(id))
-                .filter(wanted)
-                .findFirst()
-                .orElseThrow(
-                    () ->
-                        new RefusedException(
-                            RefusedException.Kind.IN_PROGRESS, "backup %s is not ready", id)));
+    return get(() ->
+        backups().backups().list().stream()
+            .filter(it -> it.id().equals(id))
+            .filter(wanted)
+            .findFirst()
+            .orElseThrow(() ->
+                new RefusedException(
+                    RefusedException.Kind.IN_PROGRESS, "backup %s is not ready", id)));
   }
 
   void delete(VolumeId volume) {
@@ -506,11 +501,10 @@ final class ModelSite {
     await(
         "the deletion of the backups",
         () -> {
-          call(
-              () ->
-                  backups().backups().list().stream()
-                      .filter(it -> it.phase() != BackupRecord.Phase.DELETING)
-                      .forEach(backups().backups()::delete));
+          call(() ->
+              backups().backups().list().stream()
+                  .filter(it -> it.phase() != BackupRecord.Phase.DELETING)
+                  .forEach(backups().backups()::delete));
           return world.store.entries(ClusterStore.Collection.BACKUPS).isEmpty();
         });
   }

@@ -111,13 +111,12 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
         replace();
       }
       if (running) {
-        volumes.forEach(
-            it ->
-                Violation.require(
-                    recovering
-                        || (record(it).usedBy(node.id) && record(it).membership().rollback() == 0),
-                    "volume %s is taken from a pod that runs",
-                    it));
+        volumes.forEach(it ->
+            Violation.require(
+                recovering
+                    || (record(it).usedBy(node.id) && record(it).membership().rollback() == 0),
+                "volume %s is taken from a pod that runs",
+                it));
       }
       if (grace > 0 && !hangs && --grace == 0) {
         replace();
@@ -139,10 +138,8 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
     private boolean hasDeadMount() {
       return running
           && volumes.stream()
-              .anyMatch(
-                  it ->
-                      !node.coordinators.containsKey(it)
-                          && (recovering || record(it).usedBy(node.id)));
+              .anyMatch(it ->
+                  !node.coordinators.containsKey(it) && (recovering || record(it).usedBy(node.id)));
     }
 
     /** Whether it can read and write this volume now. */
@@ -225,10 +222,9 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
   /** Its user deletes the claim and the workload. */
   void forget(VolumeId volume) {
-    pods.removeIf(
-        pod ->
-            pod.volumes.contains(volume)
-                || pod.claims.stream().map(bound::get).anyMatch(volume::equals));
+    pods.removeIf(pod ->
+        pod.volumes.contains(volume)
+            || pod.claims.stream().map(bound::get).anyMatch(volume::equals));
     bound.values().remove(volume);
     elsewhere.values().remove(volume);
     attachments.remove(volume);
@@ -414,10 +410,8 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
         stale.among(scheduled.stream().map(it -> "" + it.uid).collect(Collectors.toSet()));
     List<Pod> awaited =
         scheduled.stream()
-            .filter(
-                it ->
-                    uids.contains("" + it.uid)
-                        && (replacement.failure().isEmpty() || it.grace == 0))
+            .filter(it ->
+                uids.contains("" + it.uid) && (replacement.failure().isEmpty() || it.grace == 0))
             .toList();
     awaited.forEach(Pod::delete);
     if (awaited.isEmpty()) {

@@ -78,27 +78,26 @@ final class OperationChecks {
     }
     volume
         .rewind()
-        .ifPresent(
-            now -> {
-              Rewind before = rewinds.put(volume.id(), now);
-              long target = content.tokenOf(now.snapshot());
-              if (before != null
-                  && before.requestedMillis() != now.requestedMillis()
-                  && before.phase() == Rewind.Phase.STARTING) {
-                tokens.add(content.tokenOf(before.snapshot()));
-              }
-              if (now.phase() == Rewind.Phase.ENDED && !now.equals(before)) {
-                if (now.failure().isEmpty()) {
-                  tokens.add(target);
-                  tokens.removeIf(it -> it != target && volume.membership().rollback() == 0);
-                } else if (isForced(now)) {
-                  tokens.add(target);
-                  Violation.require(
-                      now.unsaved().isPresent() || restored || !mustReverse.contains(volume.id()),
-                      "a rewind with safety snapshots can only be cancelled by force");
-                }
-              }
-            });
+        .ifPresent(now -> {
+          Rewind before = rewinds.put(volume.id(), now);
+          long target = content.tokenOf(now.snapshot());
+          if (before != null
+              && before.requestedMillis() != now.requestedMillis()
+              && before.phase() == Rewind.Phase.STARTING) {
+            tokens.add(content.tokenOf(before.snapshot()));
+          }
+          if (now.phase() == Rewind.Phase.ENDED && !now.equals(before)) {
+            if (now.failure().isEmpty()) {
+              tokens.add(target);
+              tokens.removeIf(it -> it != target && volume.membership().rollback() == 0);
+            } else if (isForced(now)) {
+              tokens.add(target);
+              Violation.require(
+                  now.unsaved().isPresent() || restored || !mustReverse.contains(volume.id()),
+                  "a rewind with safety snapshots can only be cancelled by force");
+            }
+          }
+        });
     if (storeResponds()
         && Rewind.unfinished(volume).isPresent()
         && Rewind.members(volume, site::find).stream()
@@ -149,23 +148,21 @@ final class OperationChecks {
         .spec()
         .restore()
         .filter(it -> it.phase() == Restore.Phase.DONE && !restored)
-        .flatMap(
-            it ->
-                everBound.stream()
-                    .filter(source -> source.value().equals(it.source().volume()))
-                    .findAny())
+        .flatMap(it ->
+            everBound.stream()
+                .filter(source -> source.value().equals(it.source().volume()))
+                .findAny())
         .filter(it -> !it.equals(deleted) && !it.equals(volume.id()))
         .flatMap(site::find)
         .filter(VolumeRecord::visible)
-        .ifPresent(
-            source -> {
-              world.counters.putIfAbsent("switchovers", 1L);
-              Violation.require(
-                  RestoreChanges.unfinished(source).isPresent()
-                      && site.content(source.id()).token() == site.content(volume.id()).token(),
-                  "a switchover leaves two writers, or loses a write: %s",
-                  source);
-            });
+        .ifPresent(source -> {
+          world.counters.putIfAbsent("switchovers", 1L);
+          Violation.require(
+              RestoreChanges.unfinished(source).isPresent()
+                  && site.content(source.id()).token() == site.content(volume.id()).token(),
+              "a switchover leaves two writers, or loses a write: %s",
+              source);
+        });
   }
 
   /** After the administrator's repairs. */

@@ -85,13 +85,12 @@ final class OperationContractTest {
   }
 
   private Operation operation(Operation.Kind kind) {
-    return site.get(
-        () ->
-            site.operations()
-                .all(OperationService.Visibility.ALL)
-                .filter(it -> it.kind() == kind)
-                .findFirst()
-                .orElseThrow());
+    return site.get(() ->
+        site.operations()
+            .all(OperationService.Visibility.ALL)
+            .filter(it -> it.kind() == kind)
+            .findFirst()
+            .orElseThrow());
   }
 
   private Optional<String> cancel(Operation.Kind kind, boolean force) {
@@ -224,10 +223,9 @@ final class OperationContractTest {
       SimStore.Backup backup = store.backup();
       store.beforeWrite = () -> store.down |= storeFails.getAsBoolean();
       assertThat(begin(safetySnapshot)).isEmpty();
-      await(
-          () ->
-              store.down
-                  || site.world.records().stream().allMatch(it -> Rewind.unfinished(it).isEmpty()));
+      await(() ->
+          store.down
+              || site.world.records().stream().allMatch(it -> Rewind.unfinished(it).isEmpty()));
       store.beforeWrite = () -> {};
       store.down = false;
       site.restartController();
@@ -238,24 +236,22 @@ final class OperationContractTest {
     }
 
     private void confirm(VolumeRecord volume) {
-      site.call(
-          () ->
-              site.services()
-                  .rollbacks()
-                  .rollBack(
-                      volume.id().value(),
-                      site.services()
-                          .snapshots()
-                          .require(SnapshotIds.of(volume.id(), volume.membership().rollback())),
-                      OptionalLong.empty()));
+      site.call(() ->
+          site.services()
+              .rollbacks()
+              .rollBack(
+                  volume.id().value(),
+                  site.services()
+                      .snapshots()
+                      .require(SnapshotIds.of(volume.id(), volume.membership().rollback())),
+                  OptionalLong.empty()));
     }
 
     void loseAMember(boolean started) {
       site.world.slow.add(World.Work.JOBS); // or a rollback can start and end within one round
-      await(
-          () ->
-              Rewind.isRollingBack(site.record(volumes.getLast()))
-                  && site.record(volumes.getLast()).membership().canCancelRollback() != started);
+      await(() ->
+          Rewind.isRollingBack(site.record(volumes.getLast()))
+              && site.record(volumes.getLast()).membership().canCancelRollback() != started);
       lose(2);
       site.world.slow.clear();
       timeline.run(Duration.ofMinutes(7));
@@ -330,10 +326,9 @@ final class OperationContractTest {
     VolumeId volume = claim("data", 1);
     site.content(volume).bytes = 20 * ModelSite.GIB;
     site.call(() -> site.client().change(volume, 20 * ModelSite.GIB, 1));
-    await(
-        () ->
-            site.world.truth(volume).replicas.stream()
-                .anyMatch(it -> it.resyncing && it.bytes() > 4 * ModelSite.GIB));
+    await(() ->
+        site.world.truth(volume).replicas.stream()
+            .anyMatch(it -> it.resyncing && it.bytes() > 4 * ModelSite.GIB));
     Operation rebuild = site.operations().observed(operation(Operation.Kind.REBUILD));
     assertThat(rebuild.detail()).isEqualTo("on node2");
     assertThat(rebuild.status().doneBytes()).isPositive();

@@ -100,26 +100,24 @@ final class OperationsTest {
     for (boolean late : List.of(false, true)) {
       String name = site.newName("copy");
       VolumeId restored =
-          site.get(
-                  () ->
-                      site.restores()
-                          .create(
-                              VolumeRequest.of(name, SizeRange.ANY, SimClient.USE, Map.of()),
-                              kept,
-                              false,
-                              ""))
+          site.get(() ->
+                  site.restores()
+                      .create(
+                          VolumeRequest.of(name, SizeRange.ANY, SimClient.USE, Map.of()),
+                          kept,
+                          false,
+                          ""))
               .id();
-      site.call(
-          () ->
-              site.backups()
-                  .backups()
-                  .create(
-                      new Backups.Request(
-                          name,
-                          ModelSite.TARGET,
-                          List.of(site.record(volume)),
-                          "",
-                          BackupRecord.Options.DEFAULT)));
+      site.call(() ->
+          site.backups()
+              .backups()
+              .create(
+                  new Backups.Request(
+                      name,
+                      ModelSite.TARGET,
+                      List.of(site.record(volume)),
+                      "",
+                      BackupRecord.Options.DEFAULT)));
       List<Operation> running =
           site.operations()
               .all(OperationService.Visibility.ALL)
@@ -133,9 +131,8 @@ final class OperationsTest {
       }
       for (Operation operation : running) {
         assertThat(
-                site.refusal(
-                        () ->
-                            site.operations().cancel(operation, false, site.services().deadline()))
+                site.refusal(() ->
+                        site.operations().cancel(operation, false, site.services().deadline()))
                     .isPresent())
             .as(operation.id())
             .isEqualTo(late);
@@ -171,22 +168,17 @@ final class OperationsTest {
               .flatMap(it -> Stream.of(it.split("\\|")).skip(2))
               .map(String::strip)
               .iterator();
-      volumes.forEach(
-          (request, id) -> {
-            String cell = cells.next();
-            VolumeRecord volume =
-                site.services()
-                    .records()
-                    .update(id.value(), it -> in(stage, it))
-                    .orElseThrow()
-                    .value();
-            assertThat(Exclusion.stagesOf(volume))
-                .isEqualTo(stage == Stage.MIGRATING ? List.of() : List.of(stage));
-            assertThat(outcome(volume, () -> make(request, volume, spare)))
-                .as("%s during %s", request, stage)
-                .isEqualTo(
-                    cell.isEmpty() ? Verdict.YES : Verdict.valueOf(cell.toUpperCase(Locale.ROOT)));
-          });
+      volumes.forEach((request, id) -> {
+        String cell = cells.next();
+        VolumeRecord volume =
+            site.services().records().update(id.value(), it -> in(stage, it)).orElseThrow().value();
+        assertThat(Exclusion.stagesOf(volume))
+            .isEqualTo(stage == Stage.MIGRATING ? List.of() : List.of(stage));
+        assertThat(outcome(volume, () -> make(request, volume, spare)))
+            .as("%s during %s", request, stage)
+            .isEqualTo(
+                cell.isEmpty() ? Verdict.YES : Verdict.valueOf(cell.toUpperCase(Locale.ROOT)));
+      });
     }
   }
 

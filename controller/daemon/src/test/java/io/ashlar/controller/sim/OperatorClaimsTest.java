@@ -69,14 +69,13 @@ final class OperatorClaimsTest {
   }
 
   private void passNightWithGroupBackup() {
-    site.call(
-        () ->
-            site.backups()
-                .schedules()
-                .put(
-                    "nightly",
-                    TestScheduleSpecs.of(
-                        "@daily", "", ModelSite.TARGET, "", "", List.of("*"), true, 7, false)));
+    site.call(() ->
+        site.backups()
+            .schedules()
+            .put(
+                "nightly",
+                TestScheduleSpecs.of(
+                    "@daily", "", ModelSite.TARGET, "", "", List.of("*"), true, 7, false)));
     timeline.run(site.untilMidnight());
     timeline.runUntilCalm();
   }

@@ -65,11 +65,8 @@ final class OverlapEpisode {
         List.of(workloads.new Pod(claims.get(0), claims.get(1)), workloads.new Pod(claims.get(2))));
     awaitPods();
     claims.forEach(it -> saved.put(it, site.writeMounted(workloads.bound.get(it))));
-    site.call(
-        () ->
-            site.services()
-                .groupSnapshots()
-                .create(group, ids(claims), site.services().deadline()));
+    site.call(() ->
+        site.services().groupSnapshots().create(group, ids(claims), site.services().deadline()));
     claims.forEach(it -> expected.put(it, site.writeMounted(workloads.bound.get(it))));
     List<Runnable> verbs =
         List.of(
@@ -104,18 +101,16 @@ final class OverlapEpisode {
   }
 
   private void check() {
-    expected.forEach(
-        (claim, token) ->
-            Violation.require(
-                site.content(workloads.bound.get(claim)).token() == token,
-                "after overlapping operations, claim %s has other data",
-                claim));
-    displaced.forEach(
-        (volume, token) ->
-            Violation.require(
-                site.record(volume).trashed() && site.content(volume).token() == token,
-                "displaced volume %s is not kept",
-                volume));
+    expected.forEach((claim, token) ->
+        Violation.require(
+            site.content(workloads.bound.get(claim)).token() == token,
+            "after overlapping operations, claim %s has other data",
+            claim));
+    displaced.forEach((volume, token) ->
+        Violation.require(
+            site.record(volume).trashed() && site.content(volume).token() == token,
+            "displaced volume %s is not kept",
+            volume));
   }
 
   private VolumeId create(String claim) {
@@ -181,13 +176,12 @@ final class OverlapEpisode {
 
   private boolean cancel(VolumeId volume, Operation.Kind kind) {
     pause();
-    return site.refusal(
-            () ->
-                site.operations()
-                    .cancel(
-                        site.operations().begun(site.record(volume), kind),
-                        false,
-                        site.services().deadline()))
+    return site.refusal(() ->
+            site.operations()
+                .cancel(
+                    site.operations().begun(site.record(volume), kind),
+                    false,
+                    site.services().deadline()))
         .isEmpty();
   }
 

@@ -50,12 +50,11 @@ final class PodGroupsTest {
   }
 
   private void schedule(String cron, String to) {
-    site.call(
-        () ->
-            schedules()
-                .put(
-                    "regular",
-                    TestScheduleSpecs.of(cron, "", to, "", "", List.of("*"), false, 9, false)));
+    site.call(() ->
+        schedules()
+            .put(
+                "regular",
+                TestScheduleSpecs.of(cron, "", to, "", "", List.of("*"), false, 9, false)));
   }
 
   private void pass(int seconds) {

@@ -88,20 +88,17 @@ final class PolicyChecks {
     Map<VolumeId, List<Point>> before = new HashMap<>();
     site.call(() -> site.backups()); // a controller responds
     points.forEach((volume, all) -> before.put(volume, promised(all)));
-    points.forEach(
-        (volume, all) ->
-            expiredAtEdit.put(
-                volume,
-                all.stream()
-                    .filter(
-                        it -> !before.get(volume).contains(it) && !heldByGrace(volume).contains(it))
-                    .toList()));
+    points.forEach((volume, all) ->
+        expiredAtEdit.put(
+            volume,
+            all.stream()
+                .filter(it -> !before.get(volume).contains(it) && !heldByGrace(volume).contains(it))
+                .toList()));
     daily = 4 - daily;
     drill = backsUp ? site.world.pick(List.of("", "verify", "mount", "restore")) : "";
     inGrace.clear();
-    before.forEach(
-        (volume, all) ->
-            inGrace.put(volume, all.stream().filter(it -> !promised(all).contains(it)).toList()));
+    before.forEach((volume, all) ->
+        inGrace.put(volume, all.stream().filter(it -> !promised(all).contains(it)).toList()));
     editedMillis = site.now();
     apply();
   }
@@ -129,13 +126,11 @@ final class PolicyChecks {
     return Stream.concat(
             newestFirst.stream().limit(keep),
             days.stream()
-                .map(
-                    day ->
-                        all.stream()
-                            .filter(it -> it.day.equals(day))
-                            .max(
-                                Comparator.comparing(Point::run).thenComparingInt(it -> -it.number))
-                            .orElseThrow()))
+                .map(day ->
+                    all.stream()
+                        .filter(it -> it.day.equals(day))
+                        .max(Comparator.comparing(Point::run).thenComparingInt(it -> -it.number))
+                        .orElseThrow()))
         .distinct()
         .toList();
   }
@@ -168,10 +163,8 @@ final class PolicyChecks {
       List<Point> all = Stream.concat(before.stream(), now.stream()).distinct().toList();
       Violation.require(
           promised(all).stream()
-              .allMatch(
-                  it ->
-                      now.contains(it)
-                          || expiredAtEdit.getOrDefault(volume, List.of()).contains(it)),
+              .allMatch(it ->
+                  now.contains(it) || expiredAtEdit.getOrDefault(volume, List.of()).contains(it)),
           "schedule %s has deleted a point that it promises: %s has %s, and had %s",
           name,
           volume,

@@ -169,10 +169,9 @@ final class PoolUpgrade {
   /** A volume that was lost or unverified before the upgrade needs an operator. */
   private boolean hasStaleVolume(ModelNode node) {
     return volumesOn(node)
-        .anyMatch(
-            it ->
-                world.truth(it.id()).good().findAny().isEmpty()
-                    || !world.controllers.any().cluster().isVerified(it));
+        .anyMatch(it ->
+            world.truth(it.id()).good().findAny().isEmpty()
+                || !world.controllers.any().cluster().isVerified(it));
   }
 
   /** Whether too few of the nodes that will stay have the volume, or ample space for it. */
@@ -182,10 +181,9 @@ final class PoolUpgrade {
     return world.nodes.values().stream()
             .filter(it -> it != drained)
             .filter(it -> !kubernetes.cordoned.contains(it.id) || kubernetes.isHeld(it.id))
-            .filter(
-                it ->
-                    volume.good().anyMatch(replica -> replica.node == it)
-                        || ConvergenceChecks.hasAmpleSpace(it, bytes))
+            .filter(it ->
+                volume.good().anyMatch(replica -> replica.node == it)
+                    || ConvergenceChecks.hasAmpleSpace(it, bytes))
             .count()
         < record.spec().copiesToWrite();
   }

@@ -81,11 +81,10 @@ final class QuarantineScenario {
     ModelNode node = world.pick(world.pick(world.claims).volume.replicas).node;
     boolean blocksWrites =
         world.records().stream()
-            .anyMatch(
-                it ->
-                    it.membership().memberOn(node.id).isPresent()
-                        && it.spec().copiesToWrite() == it.spec().copies()
-                        && it.spec().copies() > 1);
+            .anyMatch(it ->
+                it.membership().memberOn(node.id).isPresent()
+                    && it.spec().copiesToWrite() == it.spec().copies()
+                    && it.spec().copies() > 1);
     Map<String, Long> before = new TreeMap<>(world.counters);
     ModelPool pool = node.pools.get(DiskClass.DEFAULT);
     pool.unplugged = true;

@@ -106,12 +106,11 @@ final class RepairTest {
     world.controllers.channels =
         _ ->
             Optional.of(
-                new DirectChannel(
-                    request ->
-                        List.of(
-                            request.message() instanceof MeasureRequest
-                                ? MeasureReply.getDefaultInstance()
-                                : NodeStatsReply.getDefaultInstance())));
+                new DirectChannel(request ->
+                    List.of(
+                        request.message() instanceof MeasureRequest
+                            ? MeasureReply.getDefaultInstance()
+                            : NodeStatsReply.getDefaultInstance())));
     site.addTwoNodes();
     site.restartController();
     site.awaitLeader();
@@ -135,10 +134,9 @@ final class RepairTest {
   }
 
   private void begin(boolean dryRun) {
-    site.call(
-        () ->
-            new RepairService(site.services().cluster(), site.services().records())
-                .begin(volume.value(), dryRun));
+    site.call(() ->
+        new RepairService(site.services().cluster(), site.services().records())
+            .begin(volume.value(), dryRun));
   }
 
   private FileSystemRepair awaitEnd() {

@@ -139,13 +139,12 @@ final class RestoreScenario {
     String name = site.newName("point");
     if (random.nextBoolean()) {
       List<VolumeRecord> volumes = claims.stream().map(it -> site.record(volume(it))).toList();
-      site.get(
-              () ->
-                  site.backups()
-                      .backups()
-                      .create(
-                          new Backups.Request(
-                              name, ModelSite.TARGET, volumes, "", BackupRecord.Options.DEFAULT)))
+      site.get(() ->
+              site.backups()
+                  .backups()
+                  .create(
+                      new Backups.Request(
+                          name, ModelSite.TARGET, volumes, "", BackupRecord.Options.DEFAULT)))
           .forEach(it -> site.awaitBackup(it.id(), BackupRecord::good));
     } else {
       List<String> ids = claims.stream().map(it -> volume(it).value()).toList();
@@ -255,10 +254,9 @@ final class RestoreScenario {
     }
     List<String> running =
         present.keySet().stream()
-            .filter(
-                claim ->
-                    volume(claim) != null
-                        && workloads.pods.stream().anyMatch(it -> it.uses(volume(claim))))
+            .filter(claim ->
+                volume(claim) != null
+                    && workloads.pods.stream().anyMatch(it -> it.uses(volume(claim))))
             .toList();
     Set<Boolean> restored = new HashSet<>();
     for (String claim : running) {
@@ -390,40 +388,36 @@ final class RestoreScenario {
   }
 
   private void requireRestored(NamespacePlan.Request request) {
-    promised.forEach(
-        (claim, token) -> {
-          VolumeId volume = workloads.volumeOf(request.destination(), claim).orElseThrow();
-          boolean used = workloads.pods.stream().anyMatch(it -> it.uses(volume));
-          long found = used ? site.content(volume).token() : site.read(volume);
-          site.stopPod(volume);
-          Violation.require(
-              found == token,
-              "a restore reports success, and %s has token %d instead of %d",
-              claim,
-              found,
-              token);
-        });
+    promised.forEach((claim, token) -> {
+      VolumeId volume = workloads.volumeOf(request.destination(), claim).orElseThrow();
+      boolean used = workloads.pods.stream().anyMatch(it -> it.uses(volume));
+      long found = used ? site.content(volume).token() : site.read(volume);
+      site.stopPod(volume);
+      Violation.require(
+          found == token,
+          "a restore reports success, and %s has token %d instead of %d",
+          claim,
+          found,
+          token);
+    });
   }
 
   /** In the claim, in a snapshot of it, or in a volume of its own, usually in the trash. */
   private void requireKept() {
-    present.forEach(
-        (claim, token) -> {
-          boolean kept =
-              token(claim) == token
-                  || ModelSite.snapshots(site.record(volume(claim))).stream()
-                      .anyMatch(it -> site.content(volume(claim)).tokenOf(it.number()) == token)
-                  || world.records().stream()
-                      .anyMatch(
-                          it ->
-                              (it.trashed() || it.visible())
-                                  && site.content(it.id()).token() == token);
-          Violation.require(
-              kept, "the data that a restore took from %s is not kept: token %d", claim, token);
-          Violation.require(
-              (inPlace && promised.containsKey(claim)) || token(claim) == token,
-              "a restore changes %s, which is not in its plan",
-              claim);
-        });
+    present.forEach((claim, token) -> {
+      boolean kept =
+          token(claim) == token
+              || ModelSite.snapshots(site.record(volume(claim))).stream()
+                  .anyMatch(it -> site.content(volume(claim)).tokenOf(it.number()) == token)
+              || world.records().stream()
+                  .anyMatch(it ->
+                      (it.trashed() || it.visible()) && site.content(it.id()).token() == token);
+      Violation.require(
+          kept, "the data that a restore took from %s is not kept: token %d", claim, token);
+      Violation.require(
+          (inPlace && promised.containsKey(claim)) || token(claim) == token,
+          "a restore changes %s, which is not in its plan",
+          claim);
+    });
   }
 }

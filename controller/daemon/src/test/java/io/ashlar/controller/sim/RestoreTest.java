@@ -99,13 +99,12 @@ final class RestoreTest {
 
   private void backUpAll(String name) {
     List<VolumeRecord> volumes = CLAIMS.stream().map(it -> site.record(volume(it))).toList();
-    site.get(
-            () ->
-                site.backups()
-                    .backups()
-                    .create(
-                        new Backups.Request(
-                            name, ModelSite.TARGET, volumes, "", BackupRecord.Options.DEFAULT)))
+    site.get(() ->
+            site.backups()
+                .backups()
+                .create(
+                    new Backups.Request(
+                        name, ModelSite.TARGET, volumes, "", BackupRecord.Options.DEFAULT)))
         .forEach(it -> site.awaitBackup(it.id(), BackupRecord::good));
   }
 
@@ -193,17 +192,16 @@ final class RestoreTest {
     // The request ends after the first claim, and the user repeats it five minutes later.
     NamespacePlan plan = plan(at(time, ""));
     assertThat(plan.steps()).extracting(Step::action).containsOnly(Action.REPLACE);
-    site.call(
-        () ->
-            new RestoreOverClaim(
-                    site.restores(),
-                    site.services().replacements().together(displaced),
-                    site.services().records(),
-                    site.workloads)
-                .begin(
-                    plan.steps().getFirst().point().orElseThrow().backup().orElseThrow(),
-                    new ClaimName(ModelSite.NAMESPACE, "data"),
-                    ""));
+    site.call(() ->
+        new RestoreOverClaim(
+                site.restores(),
+                site.services().replacements().together(displaced),
+                site.services().records(),
+                site.workloads)
+            .begin(
+                plan.steps().getFirst().point().orElseThrow().backup().orElseThrow(),
+                new ClaimName(ModelSite.NAMESPACE, "data"),
+                ""));
     timeline.run(Duration.ofMinutes(5));
     restore(at(time, ""));
 
@@ -243,11 +241,10 @@ final class RestoreTest {
     backUpAll("nightly");
     Instant time = now();
     List<Long> present = write();
-    site.call(
-        () -> {
-          site.restore(at(time, ""));
-          site.services().replacements().cancel(site.record(volume("wal")));
-        });
+    site.call(() -> {
+      site.restore(at(time, ""));
+      site.services().replacements().cancel(site.record(volume("wal")));
+    });
     timeline.run(Duration.ofMinutes(15));
     awaitPods();
     assertThat(tokens()).isEqualTo(present);
@@ -271,9 +268,8 @@ final class RestoreTest {
         CLAIMS.stream().map(it -> site.workloads.elsewhere.get("copy/" + it)).toList();
     assertThat(copies.stream().map(site::read)).isEqualTo(old);
     assertThat(copies)
-        .map(
-            it ->
-                site.world.kubernetes.bindings.get(it).metadata().orElseThrow().labels().get("app"))
+        .map(it ->
+            site.world.kubernetes.bindings.get(it).metadata().orElseThrow().labels().get("app"))
         .isEqualTo(CLAIMS);
     assertThat(tokens()).isEqualTo(present);
     assertThat(database.deletions).isZero();

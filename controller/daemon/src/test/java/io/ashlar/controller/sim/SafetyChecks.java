@@ -49,10 +49,8 @@ final class SafetyChecks {
       boolean stranded =
           world.trash.contains(volume.id)
               && world.nodes.values().stream()
-                  .noneMatch(
-                      it ->
-                          it != node
-                              && new ConvergenceChecks(world).couldTake(it, List.of(replica)));
+                  .noneMatch(it ->
+                      it != node && new ConvergenceChecks(world).couldTake(it, List.of(replica)));
       Violation.require(
           !volume.wanted
               || !volume.isGood(replica)

@@ -28,11 +28,10 @@ final class ScheduleRacesTest {
   void aWriteBetweenASnapshotAndADetachIsNotSkipped() {
     VolumeId volume = site.create("quiet", ModelSite.GIB, Duration.ZERO);
     var _ = site.write(volume);
-    site.call(
-        () ->
-            site.backups()
-                .schedules()
-                .put("recent", CostEpisodes.everyMinuteIfChanged(volume.value())));
+    site.call(() ->
+        site.backups()
+            .schedules()
+            .put("recent", CostEpisodes.everyMinuteIfChanged(volume.value())));
     while (ModelSite.snapshots(site.record(volume)).isEmpty()) {
       timeline.run(Duration.ofSeconds(1));
     }
@@ -50,14 +49,13 @@ final class ScheduleRacesTest {
   void theRunThatARestoredStoreRepeatsPushesNoBackupOut() {
     new BackupEpisodes(List.of(site), target, timeline).addEncryptedTarget();
     ClaimLife claim = new ClaimLife("db", site, target, timeline);
-    site.call(
-        () ->
-            site.backups()
-                .schedules()
-                .put(
-                    "nightly",
-                    TestScheduleSpecs.of(
-                        "@daily", "", ModelSite.TARGET, "", "", List.of("db*"), false, 1, false)));
+    site.call(() ->
+        site.backups()
+            .schedules()
+            .put(
+                "nightly",
+                TestScheduleSpecs.of(
+                    "@daily", "", ModelSite.TARGET, "", "", List.of("db*"), false, 1, false)));
     SimStore.Backup old = site.world.store.backup();
     for (int night = 0; night < 2; night++) {
       claim.write();

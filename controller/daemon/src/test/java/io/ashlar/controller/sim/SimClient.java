@@ -240,9 +240,8 @@ public final class SimClient {
     for (Finding finding : status.get().findings()) {
       finding
           .volumes()
-          .forEach(
-              volume ->
-                  codes.computeIfAbsent(volume.id(), _ -> new TreeSet<>()).add(finding.code()));
+          .forEach(volume ->
+              codes.computeIfAbsent(volume.id(), _ -> new TreeSet<>()).add(finding.code()));
     }
     return codes;
   }

@@ -187,24 +187,22 @@ final class SimStore {
     @Override
     public OptionalLong compareAndSet(
         Collection collection, String key, long expected, String value) {
-      return write(
-          () ->
-              revisionOf(collection, key) == expected
-                  ? OptionalLong.of(put(collection, key, value))
-                  : OptionalLong.empty());
+      return write(() ->
+          revisionOf(collection, key) == expected
+              ? OptionalLong.of(put(collection, key, value))
+              : OptionalLong.empty());
     }
 
     @Override
     public boolean delete(Collection collection, String key, long expected) {
-      return write(
-          () -> {
-            boolean matches = revisionOf(collection, key) == expected;
-            if (matches) {
-              data.get(collection).remove(key);
-              changed(collection, new Change(key, Optional.empty(), ++revision));
-            }
-            return matches;
-          });
+      return write(() -> {
+        boolean matches = revisionOf(collection, key) == expected;
+        if (matches) {
+          data.get(collection).remove(key);
+          changed(collection, new Change(key, Optional.empty(), ++revision));
+        }
+        return matches;
+      });
     }
 
     @Override

@@ -134,15 +134,14 @@ final class StandbyPair {
     timeline.run(Duration.ofMinutes(2));
     check();
     standby.site.purge(standby.volume);
-    primary.site.call(
-        () ->
-            primary
-                .site
-                .services()
-                .records()
-                .update(
-                    primary.volume.value(),
-                    new Forks(primary.site.services().histories())::acknowledged));
+    primary.site.call(() ->
+        primary
+            .site
+            .services()
+            .records()
+            .update(
+                primary.volume.value(),
+                new Forks(primary.site.services().histories())::acknowledged));
     follow(standby.site);
   }
 

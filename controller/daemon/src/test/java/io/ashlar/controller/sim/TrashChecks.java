@@ -129,10 +129,9 @@ final class TrashChecks {
       long promised =
           replica.pool.replicas.values().stream()
               .filter(it -> !it.volume.isGood(it) || !it.isWhole())
-              .mapToLong(
-                  it ->
-                      it.volume.replicas.stream().mapToLong(ModelReplica::bytes).max().orElse(0)
-                          - it.bytes())
+              .mapToLong(it ->
+                  it.volume.replicas.stream().mapToLong(ModelReplica::bytes).max().orElse(0)
+                      - it.bytes())
               .sum();
       if (replica.pool.usedBytes() + promised + largest > 0.88 * replica.pool.capacityBytes
           || world.controllers.running().stream()

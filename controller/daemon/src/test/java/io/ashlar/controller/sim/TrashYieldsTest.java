@@ -115,10 +115,9 @@ final class TrashYieldsTest {
     ModelClaim live = claim("live", 0, 30 * GIB);
     delete(oldest);
     delete(newer);
-    nodes.forEach(
-        it ->
-            it.pools.get("default").capacityBytes =
-                live.volume.replicas.getFirst().node == it ? 100 * GIB : 80 * GIB);
+    nodes.forEach(it ->
+        it.pools.get("default").capacityBytes =
+            live.volume.replicas.getFirst().node == it ? 100 * GIB : 80 * GIB);
     settle();
 
     live.replicas = 1;

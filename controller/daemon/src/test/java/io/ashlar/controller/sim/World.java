@@ -190,13 +190,11 @@ final class World {
     for (ModelNode node : nodes.values()) {
       node.resyncBudgetBytes = (long) (RESYNC_SHARE * node.capacityBytes);
       if (node.up) {
-        exclusively(
-            () ->
-                controllers
-                    .running()
-                    .forEach(
-                        controller ->
-                            loop.runner.accept("heartbeat", () -> node.heartbeat(controller))));
+        exclusively(() ->
+            controllers
+                .running()
+                .forEach(controller ->
+                    loop.runner.accept("heartbeat", () -> node.heartbeat(controller))));
       }
     }
     if (stride.toSeconds() > 10) {
@@ -235,17 +233,14 @@ final class World {
             .setVolumeId(volume.value())
             .setStoreAge(caller.storeAge())
             .build();
-    return call(
-        reply ->
-            loop.runner.accept(
-                "get-record", () -> controllers.any().volumes().get(request, reply)));
+    return call(reply ->
+        loop.runner.accept("get-record", () -> controllers.any().volumes().get(request, reply)));
   }
 
   CompareAndSetReply compareAndSet(CompareAndSetRequest request) {
-    return call(
-        reply ->
-            loop.runner.accept(
-                "change-record", () -> controllers.any().volumes().compareAndSet(request, reply)));
+    return call(reply ->
+        loop.runner.accept(
+            "change-record", () -> controllers.any().volumes().compareAndSet(request, reply)));
   }
 
   /** Calls a gRPC service directly. */

@@ -13,14 +13,13 @@ final class FillingFindingsTest {
     return FillingFindings.ofDisks(
         new NodeId("n1"),
         IntStream.of(percents)
-            .mapToObj(
-                it ->
-                    Disk.newBuilder()
-                        .setPath("/d" + it)
-                        .setState(Disk.State.IN_USE)
-                        .setTotalBytes(100)
-                        .setFreeBytes(100 - it)
-                        .build())
+            .mapToObj(it ->
+                Disk.newBuilder()
+                    .setPath("/d" + it)
+                    .setState(Disk.State.IN_USE)
+                    .setTotalBytes(100)
+                    .setFreeBytes(100 - it)
+                    .build())
             .toList());
   }
 

@@ -53,10 +53,8 @@ final class FindingCodeTest {
         Files.readAllLines(GUIDES.resolve(parts[0])).stream()
             .filter(line -> line.matches("#+ .*"))
             .map(line -> line.replaceFirst("#+ ", ""))
-            .filter(
-                it ->
-                    parts.length == 1
-                        || it.toLowerCase(Locale.ROOT).replace(' ', '-').equals(parts[1]))
+            .filter(it ->
+                parts.length == 1 || it.toLowerCase(Locale.ROOT).replace(' ', '-').equals(parts[1]))
             .findFirst()
             .orElseThrow(() -> new AssertionError("no such section: " + guide));
     return " See [%s](../guides/%s).".formatted(title, guide);

@@ -66,12 +66,11 @@ final class VolumeReconcilerTest {
     assertThat(bench.members()).containsExactly(node(1), node(2), node(3));
 
     long added = bench.volume().value().membership().memberOn(node(3)).orElseThrow().replica();
-    bench.change(
-        record ->
-            record.withMembership(
-                record
-                    .membership()
-                    .withMember(added, member -> member.withState(ReplicaState.IN_SYNC))));
+    bench.change(record ->
+        record.withMembership(
+            record
+                .membership()
+                .withMember(added, member -> member.withState(ReplicaState.IN_SYNC))));
     look();
     assertThat(bench.members()).containsExactly(node(1), node(3));
     assertThat(bench.graves()).containsExactly(2L);
@@ -97,10 +96,8 @@ final class VolumeReconcilerTest {
   @Test
   void aDeviceGrowsWhenAllCopiesInSyncKnowTheSize() {
     bench.create(FailureMode.SOFT);
-    bench.change(
-        record ->
-            record.attached(
-                new Attachment(node(1), "boot"), new VolumeUse(true, "", "RWO"), false));
+    bench.change(record ->
+        record.attached(new Attachment(node(1), "boot"), new VolumeUse(true, "", "RWO"), false));
     bench.pass(SILENCE.plusNanos(1));
     bench.hear(1);
     bench.change(
@@ -142,10 +139,9 @@ final class VolumeReconcilerTest {
   void aSnapshotForACopyIsKeptForAMinute() {
     bench.create(FailureMode.SOFT);
     bench.change(record -> SnapshotChanges.wanted(record, "s", true, "", 1));
-    bench.change(
-        record ->
-            SnapshotChanges.recorded(
-                record, record.membership().withSnapshots(List.of(new Snapshot(1, 5)))));
+    bench.change(record ->
+        SnapshotChanges.recorded(
+            record, record.membership().withSnapshots(List.of(new Snapshot(1, 5)))));
     look();
     assertThat(bench.volume().value().snapshots().all())
         .extracting(VolumeSnapshot::isGoing)
@@ -163,10 +159,9 @@ final class VolumeReconcilerTest {
   void aVolumeThatWasToGoBackToASnapshotGoesWithThat() {
     bench.create(FailureMode.SOFT);
     bench.change(record -> SnapshotChanges.wanted(record, "s", false, "", 1));
-    bench.change(
-        record ->
-            SnapshotChanges.recorded(
-                record, record.membership().withSnapshots(List.of(new Snapshot(1, 5)))));
+    bench.change(record ->
+        SnapshotChanges.recorded(
+            record, record.membership().withSnapshots(List.of(new Snapshot(1, 5)))));
     bench.change(record -> record.rollingBack(record.snapshots().all().getFirst()));
 
     bench.change(SnapshotChanges::sourceDeleted);

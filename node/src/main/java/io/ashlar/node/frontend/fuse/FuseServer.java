@@ -76,11 +76,10 @@ final class FuseServer {
       // Before the first read, or our own requests would arrive twice.
       new FuseAnswers().resend(channel);
     }
-    loop.execute(
-        () -> {
-          session = device.openSession();
-          watch = watchChannel();
-        });
+    loop.execute(() -> {
+      session = device.openSession();
+      watch = watchChannel();
+    });
   }
 
   private Readiness.Watched watchChannel() {
@@ -104,29 +103,26 @@ final class FuseServer {
    */
   CompletableFuture<Boolean> drain() {
     CompletableFuture<Boolean> drained = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          draining = true;
-          requests.whenIdle(
-              () -> {
-                replies.flush();
-                drained.complete(!replies.hasFailed() && !requests.hasFailed());
-              });
-        });
+    loop.execute(() -> {
+      draining = true;
+      requests.whenIdle(() -> {
+        replies.flush();
+        drained.complete(!replies.hasFailed() && !requests.hasFailed());
+      });
+    });
     return drained;
   }
 
   /** Asks the kernel for the requests that have no reply, and reads its queue. Any thread. */
   void renew() {
-    loop.execute(
-        () -> {
-          // A request in flight would arrive twice.
-          if (connected && !draining && requests.isIdle()) {
-            replies.flush();
-            resendIfSupported();
-            serve();
-          }
-        });
+    loop.execute(() -> {
+      // A request in flight would arrive twice.
+      if (connected && !draining && requests.isIdle()) {
+        replies.flush();
+        resendIfSupported();
+        serve();
+      }
+    });
   }
 
   private void resendIfSupported() {
@@ -140,14 +136,13 @@ final class FuseServer {
   /** Ends the session and closes the channels, once the file system is unmounted. Any thread. */
   void end() {
     connected = false;
-    loop.execute(
-        () -> {
-          watch.end();
-          share.end();
-          device.endSession(session);
-          replies.flush();
-          channels.forEach(FuseChannel::close); // on the loop, where late replies are written
-        });
+    loop.execute(() -> {
+      watch.end();
+      share.end();
+      device.endSession(session);
+      replies.flush();
+      channels.forEach(FuseChannel::close); // on the loop, where late replies are written
+    });
   }
 
   /** False once the kernel has aborted the connection, which is permanent. */

@@ -70,13 +70,11 @@ final class KernelSockets {
     var _ =
         channel
             .closeFuture()
-            .addListener(
-                closed ->
-                    loop.execute(
-                        () -> {
-                          connection.lost();
-                          ended.complete(null);
-                        }));
+            .addListener(closed ->
+                loop.execute(() -> {
+                  connection.lost();
+                  ended.complete(null);
+                }));
     var _ = loop.group().register(channel);
     return new Link(channel, ended);
   }

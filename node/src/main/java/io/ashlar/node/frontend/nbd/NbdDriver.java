@@ -150,10 +150,8 @@ public final class NbdDriver implements BlockDriver {
       }
       ReconnectingServer server = new ReconnectingServer(id, index, target);
       try {
-        server.open(
-            socket ->
-                NbdNetlink.connect(
-                    server.index, NbdIdentities.backend(id), spec, sizeBytes, socket));
+        server.open(socket ->
+            NbdNetlink.connect(server.index, NbdIdentities.backend(id), spec, sizeBytes, socket));
         return server;
       } catch (SyscallException failed) {
         if (!INDEX_TAKEN.contains(failed.errno()) || ++attempts == CONNECT_ATTEMPTS) {

@@ -117,13 +117,12 @@ public final class NbdServer {
     if (!bound.isSuccess()) {
       throw new IOException("cannot listen for NBD on " + address, bound.cause());
     }
-    loop.execute(
-        () -> {
-          if (listeners.isEmpty()) {
-            loop.after(LOOK_NANOS, this::look);
-          }
-          listeners.add(bound.channel());
-        });
+    loop.execute(() -> {
+      if (listeners.isEmpty()) {
+        loop.after(LOOK_NANOS, this::look);
+      }
+      listeners.add(bound.channel());
+    });
     return bound.channel();
   }
 
@@ -139,12 +138,11 @@ public final class NbdServer {
     var _ =
         channel
             .closeFuture()
-            .addListener(
-                ignored -> {
-                  connections.remove(channel);
-                  clients.remove(channel);
-                  newcomers.remove(channel);
-                });
+            .addListener(ignored -> {
+              connections.remove(channel);
+              clients.remove(channel);
+              newcomers.remove(channel);
+            });
     channel
         .pipeline()
         .addLast(new FlushConsolidationHandler(FLUSH_AFTER_REPLIES, true))

@@ -283,17 +283,16 @@ final class Transmission implements NbdConnection.Phase {
   }
 
   private void finish(ChannelFuture sent, long readBytes) {
-    sent.addListener(
-        ignored -> {
-          requests--;
-          unsentBytes -= readBytes;
-          budget.giveBack(readBytes);
-          if (draining && requests == 0) {
-            connection.closeAfterReplies();
-          } else {
-            connection.pump();
-          }
-        });
+    sent.addListener(ignored -> {
+      requests--;
+      unsentBytes -= readBytes;
+      budget.giveBack(readBytes);
+      if (draining && requests == 0) {
+        connection.closeAfterReplies();
+      } else {
+        connection.pump();
+      }
+    });
   }
 
   @Override

@@ -168,15 +168,13 @@ public final class UblkDriver implements BlockDriver {
     CompletableFuture<UblkQueue> opened = new CompletableFuture<>();
     PooledLoop home = loops.assign(id.volume());
     home.loop()
-        .execute(
-            () -> {
-              try {
-                opened.complete(
-                    new UblkQueue(node, depth, target, home.loop(), home.pool(), budget));
-              } catch (IOException failed) {
-                opened.completeExceptionally(failed);
-              }
-            });
+        .execute(() -> {
+          try {
+            opened.complete(new UblkQueue(node, depth, target, home.loop(), home.pool(), budget));
+          } catch (IOException failed) {
+            opened.completeExceptionally(failed);
+          }
+        });
     try {
       return opened.join();
     } catch (CompletionException failed) {

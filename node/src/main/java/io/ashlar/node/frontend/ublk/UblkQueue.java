@@ -74,6 +74,7 @@ final class UblkQueue {
           FileDescriptorIo.open(
               node.toString(), FileDescriptorIo.O_RDWR | FileDescriptorIo.O_CLOEXEC, 0);
       cleanup.push(() -> FileDescriptorIo.close(fd));
+      @SuppressWarnings("MustBeClosedChecker") // the cleanup closes it
       Arena arena = Arena.ofConfined();
       cleanup.push(arena::close);
       descriptors =

@@ -210,11 +210,10 @@ final class FuseKernelTest {
         assertThatThrownBy(() -> frontend.detach(VOLUME)).hasMessageContaining("still open");
         FuseFrontend after = new FuseFrontend(options(), client);
         for (FuseFrontend each : List.of(frontend, after)) {
-          assertThatThrownBy(
-                  () ->
-                      each.attach(
-                          TestFuseFrontendExposures.of(
-                              VOLUME, 1, 64 * MIB, false, device, device.loop)))
+          assertThatThrownBy(() ->
+                  each.attach(
+                      TestFuseFrontendExposures.of(
+                          VOLUME, 1, 64 * MIB, false, device, device.loop)))
               .hasMessageContaining("still being closed");
         }
         var _ = user.write(ByteBuffer.wrap("late".getBytes(StandardCharsets.UTF_8)));

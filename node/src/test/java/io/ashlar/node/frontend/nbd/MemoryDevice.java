@@ -74,13 +74,12 @@ final class MemoryDevice implements BlockDevice {
   }
 
   void release() {
-    loop.execute(
-        () -> {
-          holding = false;
-          while (!held.isEmpty()) {
-            held.poll().run();
-          }
-        });
+    loop.execute(() -> {
+      holding = false;
+      while (!held.isEmpty()) {
+        held.poll().run();
+      }
+    });
   }
 
   private void answer(BlockRequest request) {

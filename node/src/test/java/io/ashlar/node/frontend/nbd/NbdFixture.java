@@ -51,14 +51,13 @@ final class NbdFixture implements AutoCloseable {
 
   <T> T onLoop(Callable<T> task) throws Exception {
     CompletableFuture<T> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          try {
-            done.complete(task.call());
-          } catch (Exception e) {
-            done.completeExceptionally(e);
-          }
-        });
+    loop.execute(() -> {
+      try {
+        done.complete(task.call());
+      } catch (Exception e) {
+        done.completeExceptionally(e);
+      }
+    });
     return done.get(10, TimeUnit.SECONDS);
   }
 

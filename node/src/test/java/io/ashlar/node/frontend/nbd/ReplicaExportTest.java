@@ -74,11 +74,10 @@ final class ReplicaExportTest {
 
   @AfterEach
   void close() throws Exception {
-    onLoop(
-        done -> {
-          store.close();
-          done.complete(null);
-        });
+    onLoop(done -> {
+      store.close();
+      done.complete(null);
+    });
     loop.close();
   }
 
@@ -109,17 +108,11 @@ final class ReplicaExportTest {
   }
 
   private Answer submit(Kind kind, long offset, int length, Payload data) throws Exception {
-    return onLoop(
-        done ->
-            export.submit(
-                1,
-                new BlockRequest(
-                    kind,
-                    offset,
-                    length,
-                    false,
-                    data,
-                    (status, out) -> finish(done, status, out))));
+    return onLoop(done ->
+        export.submit(
+            1,
+            new BlockRequest(
+                kind, offset, length, false, data, (status, out) -> finish(done, status, out))));
   }
 
   private static void finish(CompletableFuture<Answer> done, Status status, Payload out) {

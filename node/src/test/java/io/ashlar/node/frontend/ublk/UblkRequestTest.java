@@ -26,10 +26,9 @@ final class UblkRequestTest {
       assertThat(UblkRequest.read(descriptors, tag))
           .isEqualTo(
               Optional.ofNullable(kinds.get(operation))
-                  .map(
-                      kind ->
-                          new UblkRequest(
-                              tag, kind, first * 512, sectors * 512, (flags & 0x2000) != 0)));
+                  .map(kind ->
+                      new UblkRequest(
+                          tag, kind, first * 512, sectors * 512, (flags & 0x2000) != 0)));
     }
   }
 }

@@ -61,10 +61,8 @@ public final class HistoryNotes {
   /** Oldest first. */
   public static List<Reversion> reversions(Collection<String> notes) {
     return matching(REWOUND, notes)
-        .map(
-            it ->
-                new Reversion(
-                    Long.parseLong(it.group(1)), number(it.group(2)), number(it.group(3))))
+        .map(it ->
+            new Reversion(Long.parseLong(it.group(1)), number(it.group(2)), number(it.group(3))))
         .filter(it -> it.snapshot() <= it.lastSnapshot())
         .sorted(
             Comparator.comparingInt(Reversion::lastSnapshot).thenComparingLong(Reversion::atMillis))

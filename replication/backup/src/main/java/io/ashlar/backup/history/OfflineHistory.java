@@ -89,10 +89,9 @@ public final class OfflineHistory {
             HistoryNotes.reversions(notes),
             head.backups,
             OfflineHistory::number)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "a rewind discarded the data of the claim's backups, so name one, such as "
-                        + head.describe()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "a rewind discarded the data of the claim's backups, so name one, such as "
+                    + head.describe()));
   }
 }

@@ -158,12 +158,11 @@ public final class ReplicaComparison {
     long endBlock = firstBlock + blocks;
     writtenMasks
         .subMap(Blocks.extentOf(firstBlock), Blocks.extentOf(endBlock - 1) + 1)
-        .replaceAll(
-            (extent, mask) -> {
-              long from = Math.max(0, firstBlock - extent * EXTENT_BLOCKS);
-              long end = Math.min(EXTENT_BLOCKS, endBlock - extent * EXTENT_BLOCKS);
-              return mask | (-1L >>> (EXTENT_BLOCKS - (end - from))) << from;
-            });
+        .replaceAll((extent, mask) -> {
+          long from = Math.max(0, firstBlock - extent * EXTENT_BLOCKS);
+          long end = Math.min(EXTENT_BLOCKS, endBlock - extent * EXTENT_BLOCKS);
+          return mask | (-1L >>> (EXTENT_BLOCKS - (end - from))) << from;
+        });
   }
 
   private void finishStep() {
@@ -230,19 +229,18 @@ public final class ReplicaComparison {
     List<Snapshot> kept =
         views.stream().filter(new HashSet<>(snapshots.announced())::contains).toList();
     int before = suspects.size();
-    rounds.forEach(
-        (extent, round) -> {
-          List<Sweep.Described> indexes = round.responses(Sweep.Described.class);
-          if (!indexes.isEmpty()) {
-            window =
-                window.plus(
-                    ExtentTally.of(progress.replicas(), indexes, kept, writtenMasks.get(extent)));
-            suspects.remove(extent);
-          } else if (round.hasFailure()) {
-            window = window.withUnreadableExtent();
-            suspects.remove(extent);
-          }
-        });
+    rounds.forEach((extent, round) -> {
+      List<Sweep.Described> indexes = round.responses(Sweep.Described.class);
+      if (!indexes.isEmpty()) {
+        window =
+            window.plus(
+                ExtentTally.of(progress.replicas(), indexes, kept, writtenMasks.get(extent)));
+        suspects.remove(extent);
+      } else if (round.hasFailure()) {
+        window = window.withUnreadableExtent();
+        suspects.remove(extent);
+      }
+    });
     return suspects.size() < before;
   }
 

@@ -160,7 +160,7 @@ public final class WritePipeline {
   /** Locks and dequeues every write whose blocks are free. The caller makes them {@link #ready}. */
   List<WriteOp> lockAvailable() {
     if (queued.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<WriteOp> locked = new ArrayList<>();
     List<WriteOp> waiting = new ArrayList<>();

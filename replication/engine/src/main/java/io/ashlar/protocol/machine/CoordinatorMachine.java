@@ -398,17 +398,16 @@ public final class CoordinatorMachine {
   public Optional<Progress> progress() {
     return resyncs
         .current()
-        .map(
-            it ->
-                new Progress(
-                    it.target().member().replica(),
-                    it.state().name(),
-                    it.extentsDone(),
-                    it.extentsLeft(),
-                    it.startedAt(),
-                    it.doneBytes(),
-                    it.leftBytes(),
-                    it.bytesPerSecond()));
+        .map(it ->
+            new Progress(
+                it.target().member().replica(),
+                it.state().name(),
+                it.extentsDone(),
+                it.extentsLeft(),
+                it.startedAt(),
+                it.doneBytes(),
+                it.leftBytes(),
+                it.bytesPerSecond()));
   }
 
   /** Progress of a resync. An extent counts 256 KiB of transferred data. */

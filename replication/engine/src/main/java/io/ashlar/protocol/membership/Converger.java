@@ -68,16 +68,15 @@ final class Converger {
   private void plan(Map<MemberLink, Sealed> sealed) {
     Map<Long, Copy> best = new TreeMap<>();
     Map<TailEntry, Long> ranges = new TreeMap<>(Converger::compareRanges);
-    sealed.forEach(
-        (member, response) -> {
-          for (TailEntry entry : response.tail()) {
-            if (entry.tombstone()) {
-              ranges.merge(entry, member.bit(), (a, b) -> a | b);
-            } else {
-              addBlocks(best, entry, member.bit());
-            }
-          }
-        });
+    sealed.forEach((member, response) -> {
+      for (TailEntry entry : response.tail()) {
+        if (entry.tombstone()) {
+          ranges.merge(entry, member.bit(), (a, b) -> a | b);
+        } else {
+          addBlocks(best, entry, member.bit());
+        }
+      }
+    });
     ranges.forEach((range, holders) -> steps.add(() -> sendRange(range, members & ~holders)));
     best.values().forEach(copy -> steps.add(() -> copy(copy, copy.holders)));
   }

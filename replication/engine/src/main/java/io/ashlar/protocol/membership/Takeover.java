@@ -108,11 +108,10 @@ public final class Takeover {
    */
   public Optional<PowerLossWait> stopWaiting() {
     Optional<PowerLossWait> ended = powerLossWait();
-    ended.ifPresent(
-        wait -> {
-          abandonedUpTo = wait.endsAt() - timing.lostAfterPowerLoss();
-          status.log("event=power_loss_wait_stopped missing=" + names(wait));
-        });
+    ended.ifPresent(wait -> {
+      abandonedUpTo = wait.endsAt() - timing.lostAfterPowerLoss();
+      status.log("event=power_loss_wait_stopped missing=" + names(wait));
+    });
     return ended;
   }
 

@@ -345,13 +345,12 @@ public final class BlockIo {
 
   private void syncStore(boolean trusted, ReplicaStore.Callback done) {
     long atStart = watermark;
-    store.sync(
-        result -> {
-          if (result == Result.OK && trusted) {
-            noteDurable(atStart);
-          }
-          done.done(result);
-        });
+    store.sync(result -> {
+      if (result == Result.OK && trusted) {
+        noteDurable(atStart);
+      }
+      done.done(result);
+    });
   }
 
   /** Whether the address belongs to the volume or to a snapshot that this replica has. */

@@ -112,14 +112,13 @@ public final class EpochGuard {
     if (otherInstance) {
       resync.abort();
     }
-    blockIo.afterApplied(
-        () ->
-            metaWriter.change(
-                old -> promised(old, seal),
-                () -> {
-                  promiseStored(seal, otherInstance);
-                  respondSealed(seal, respond);
-                }));
+    blockIo.afterApplied(() ->
+        metaWriter.change(
+            old -> promised(old, seal),
+            () -> {
+              promiseStored(seal, otherInstance);
+              respondSealed(seal, respond);
+            }));
   }
 
   /**

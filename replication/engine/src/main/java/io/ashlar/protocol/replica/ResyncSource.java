@@ -56,20 +56,19 @@ public final class ResyncSource {
   /** Describes an extent once all earlier requests are applied. */
   public void describe(ReplicaSession session, Sweep.Describe describe) {
     int settled = settledSnapshot(describe.appliedBelow());
-    blockIo.afterEarlier(
-        () ->
-            store.layers(
-                describe.extent(),
-                describe.sinceVersion(),
-                (result, layers) -> {
-                  if (result != Result.OK || layers.hasLostBlocks()) {
-                    session.done(describe.request(), Outcome.FAILED, 0);
-                  } else {
-                    session.send(
-                        new Sweep.Described(
-                            describe.request(), store.highestVersion(), settled, layers));
-                  }
-                }));
+    blockIo.afterEarlier(() ->
+        store.layers(
+            describe.extent(),
+            describe.sinceVersion(),
+            (result, layers) -> {
+              if (result != Result.OK || layers.hasLostBlocks()) {
+                session.done(describe.request(), Outcome.FAILED, 0);
+              } else {
+                session.send(
+                    new Sweep.Described(
+                        describe.request(), store.highestVersion(), settled, layers));
+              }
+            }));
   }
 
   public void locate(ReplicaSession session, Sweep.Locate locate) {

@@ -80,17 +80,16 @@ public final class ResyncTarget {
         return;
       }
       open(session, begin, begin.attempt(), begin.lastInSync())
-          .ifPresent(
-              base -> {
-                sweep =
-                    new SweepTarget(
-                        new SweepContext(
-                            status, store, blockIo, effects, ticket.clock(), begin.attempt()),
-                        metaWriter,
-                        ticket,
-                        session);
-                sweep.begin(begin, base, this::freshExtents);
-              });
+          .ifPresent(base -> {
+            sweep =
+                new SweepTarget(
+                    new SweepContext(
+                        status, store, blockIo, effects, ticket.clock(), begin.attempt()),
+                    metaWriter,
+                    ticket,
+                    session);
+            sweep.begin(begin, base, this::freshExtents);
+          });
     }
   }
 
@@ -130,11 +129,9 @@ public final class ResyncTarget {
     long extents = Blocks.extentsIn(metaWriter.latest().sizeBytes());
     return store.fresh().stream()
         .filter(range -> Blocks.extentOf(range[0]) < extents)
-        .flatMapToLong(
-            range ->
-                LongStream.of(
-                    Blocks.extentOf(range[0]),
-                    Math.min(Blocks.extentOf(range[1] - 1), extents - 1)))
+        .flatMapToLong(range ->
+            LongStream.of(
+                Blocks.extentOf(range[0]), Math.min(Blocks.extentOf(range[1] - 1), extents - 1)))
         .toArray();
   }
 
@@ -181,16 +178,14 @@ public final class ResyncTarget {
       session.done(prepare.request(), Outcome.REFUSED, 0);
       return;
     }
-    blockIo.afterApplied(
-        () ->
-            store.sync(
-                result -> {
-                  if (result == Result.OK && attemptIs(prepare.attempt())) {
-                    persistPrepared(session, prepare);
-                  } else {
-                    session.done(prepare.request(), Outcome.FAILED, 0);
-                  }
-                }));
+    blockIo.afterApplied(() ->
+        store.sync(result -> {
+          if (result == Result.OK && attemptIs(prepare.attempt())) {
+            persistPrepared(session, prepare);
+          } else {
+            session.done(prepare.request(), Outcome.FAILED, 0);
+          }
+        }));
   }
 
   private void persistPrepared(ReplicaSession session, PrepareJoin prepare) {

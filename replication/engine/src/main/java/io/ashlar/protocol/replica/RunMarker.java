@@ -60,16 +60,14 @@ public final class RunMarker {
 
   /** Syncs and clears the marker until the next process starts. An unverified tail keeps it. */
   public void park(Runnable done) {
-    blockIo.afterApplied(
-        () ->
-            store.sync(
-                result -> {
-                  if (result == ReplicaStore.Result.OK && !status.tailUnverified()) {
-                    metaWriter.changeIfPossible(ReplicaMeta::parked, done);
-                  } else {
-                    done.run();
-                  }
-                }));
+    blockIo.afterApplied(() ->
+        store.sync(result -> {
+          if (result == ReplicaStore.Result.OK && !status.tailUnverified()) {
+            metaWriter.changeIfPossible(ReplicaMeta::parked, done);
+          } else {
+            done.run();
+          }
+        }));
   }
 
   /** Acknowledges a RELEASE. If it closes the volume, first syncs and clears the marker. */
@@ -79,42 +77,37 @@ public final class RunMarker {
       session.done(release.request(), Outcome.OK, 0);
       return;
     }
-    blockIo.afterApplied(
-        () ->
-            store.sync(
-                result -> {
-                  if (result != ReplicaStore.Result.OK) {
-                    session.done(release.request(), Outcome.FAILED, 0);
-                    return;
-                  }
-                  long mark = blockIo.watermark();
-                  blockIo.noteDurable(mark);
-                  metaWriter.change(
-                      old -> old.closedAt(mark, mark),
-                      () -> session.done(release.request(), Outcome.OK, 0));
-                }));
+    blockIo.afterApplied(() ->
+        store.sync(result -> {
+          if (result != ReplicaStore.Result.OK) {
+            session.done(release.request(), Outcome.FAILED, 0);
+            return;
+          }
+          long mark = blockIo.watermark();
+          blockIo.noteDurable(mark);
+          metaWriter.change(
+              old -> old.closedAt(mark, mark),
+              () -> session.done(release.request(), Outcome.OK, 0));
+        }));
   }
 
   /** Makes this replica authoritative after all replicas lost power. */
   public void markClean(ReplicaSession session, Message.MarkClean mark) {
     long begin = Version.of(mark.epoch(), 0);
-    blockIo.afterApplied(
-        () ->
-            store.sync(
-                result -> {
-                  if (result != ReplicaStore.Result.OK || !status.complete()) {
-                    session.done(mark.request(), Outcome.FAILED, 0);
-                    return;
-                  }
-                  metaWriter.change(
-                      old ->
-                          old.withUnclean(false).withProgress(begin, begin).running(status.host()),
-                      () -> {
-                        status.setClean(true);
-                        blockIo.noteWatermark(begin);
-                        blockIo.noteDurable(begin);
-                        session.done(mark.request(), Outcome.OK, 0);
-                      });
-                }));
+    blockIo.afterApplied(() ->
+        store.sync(result -> {
+          if (result != ReplicaStore.Result.OK || !status.complete()) {
+            session.done(mark.request(), Outcome.FAILED, 0);
+            return;
+          }
+          metaWriter.change(
+              old -> old.withUnclean(false).withProgress(begin, begin).running(status.host()),
+              () -> {
+                status.setClean(true);
+                blockIo.noteWatermark(begin);
+                blockIo.noteDurable(begin);
+                session.done(mark.request(), Outcome.OK, 0);
+              });
+        }));
   }
 }

@@ -198,14 +198,13 @@ final class SweepTarget {
       return;
     }
     nextMarkAt = Long.MAX_VALUE;
-    store.sync(
-        result -> {
-          if (result == Result.OK && !closed) {
-            storeMarks(
-                marks -> marks.with(mark),
-                () -> nextMarkAt = context.clock().nanos() + MARK_INTERVAL_NANOS);
-          }
-        });
+    store.sync(result -> {
+      if (result == Result.OK && !closed) {
+        storeMarks(
+            marks -> marks.with(mark),
+            () -> nextMarkAt = context.clock().nanos() + MARK_INTERVAL_NANOS);
+      }
+    });
   }
 
   void tick() {

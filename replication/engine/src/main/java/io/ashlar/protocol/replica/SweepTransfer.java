@@ -125,12 +125,11 @@ final class SweepTransfer {
     fetching++;
     window.started(fetch.blocks);
     fetch.start.accept(
-        unlessClosed(
-            () -> {
-              fetching--;
-              window.completed(fetch.blocks, context.clock().nanos() - startedAt);
-              pump();
-            }));
+        unlessClosed(() -> {
+          fetching--;
+          window.completed(fetch.blocks, context.clock().nanos() - startedAt);
+          pump();
+        }));
   }
 
   /** {@link SourceLinks#choose}. */

@@ -219,11 +219,10 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
 
   /** Aborts the session and allows another. */
   public void end(String reason) {
-    session.ifPresent(
-        current -> {
-          current.abort(reason);
-          finish(current);
-        });
+    session.ifPresent(current -> {
+      current.abort(reason);
+      finish(current);
+    });
   }
 
   /** Aborts the session when the coordinator ends. */
@@ -265,11 +264,10 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
   public void targetFailed(MemberLink member, String reason) {
     session
         .filter(current -> current.target() == member && !current.isFinished())
-        .ifPresent(
-            current -> {
-              current.abort(reason);
-              status.requestPass();
-            });
+        .ifPresent(current -> {
+          current.abort(reason);
+          status.requestPass();
+        });
   }
 
   /** Aborts for an unreachable target, unless the record may already contain its join. */

@@ -251,14 +251,13 @@ public final class WriteBackDisk implements Disk {
     if (buffer.isEmpty() && failure == 0) {
       syncDisk(done);
     } else {
-      afterFlush(
-          errno -> {
-            if (errno == 0) {
-              syncDisk(done);
-            } else {
-              done.done(errno);
-            }
-          });
+      afterFlush(errno -> {
+        if (errno == 0) {
+          syncDisk(done);
+        } else {
+          done.done(errno);
+        }
+      });
     }
   }
 

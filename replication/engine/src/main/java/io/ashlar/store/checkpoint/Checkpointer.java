@@ -208,10 +208,9 @@ public final class Checkpointer {
     empty = segments.empty();
     table = captureSegments();
     frozen =
-        host.freeze(
-            (word, sign) ->
-                live[segments.segmentOf(NodeWord.pageNumber(word))] +=
-                    sign * NodeWord.lengthBytes(word) / NodeWord.UNIT_BYTES);
+        host.freeze((word, sign) ->
+            live[segments.segmentOf(NodeWord.pageNumber(word))] +=
+                sign * NodeWord.lengthBytes(word) / NodeWord.UNIT_BYTES);
     record = host.buildRecord(table, frozen);
     host.resume();
     indexLog.write(frozen);
@@ -289,12 +288,11 @@ public final class Checkpointer {
   }
 
   private void sync(Runnable then) {
-    groupCommit.request(
-        failed -> {
-          if (!failed && !stopped) {
-            then.run();
-          }
-        });
+    groupCommit.request(failed -> {
+      if (!failed && !stopped) {
+        then.run();
+      }
+    });
   }
 
   private void write(Superblock next, boolean toA, Runnable then) {

@@ -108,10 +108,9 @@ final class LayerLookup {
 
   private void end(Runnable loaded, Result result, ExtentLayers found) {
     holds.forEach(Hold::release);
-    io.completeLater(
-        status -> {
-          loaded.run();
-          done.accept(status == Result.OK ? result : status, found);
-        });
+    io.completeLater(status -> {
+      loaded.run();
+      done.accept(status == Result.OK ? result : status, found);
+    });
   }
 }

@@ -128,14 +128,13 @@ public final class LogIo implements ReplicaIo {
   }
 
   public void appendWitness(OpenReplica replica, ReplicaStore.Callback done) {
-    sync(
-        result -> {
-          if (result == Result.OK) {
-            submit(witness(replica, status.completion(done)));
-          } else {
-            done.done(result);
-          }
-        });
+    sync(result -> {
+      if (result == Result.OK) {
+        submit(witness(replica, status.completion(done)));
+      } else {
+        done.done(result);
+      }
+    });
   }
 
   /**

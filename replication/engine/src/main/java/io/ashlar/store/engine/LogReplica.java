@@ -291,13 +291,12 @@ public final class LogReplica implements ReplicaStore {
       io.completeLater(done);
       return;
     }
-    io.sync(
-        result -> {
-          if (result == Result.OK) {
-            syncedChanges = changes;
-          }
-          done.done(result);
-        });
+    io.sync(result -> {
+      if (result == Result.OK) {
+        syncedChanges = changes;
+      }
+      done.done(result);
+    });
   }
 
   @Override

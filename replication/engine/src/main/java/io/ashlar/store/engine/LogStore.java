@@ -258,11 +258,10 @@ public final class LogStore implements StoreEngine {
         "The disk already has a replica of %s",
         volume);
     Append.Done completion =
-        status.completion(
-            result -> {
-              creating.remove(volume);
-              done.done(result);
-            });
+        status.completion(result -> {
+          creating.remove(volume);
+          done.done(result);
+        });
     if (io.freeBlocks() < budget.blocksPerReplica()) {
       creating.remove(volume);
       status.later(done, Result.NO_SPACE);

@@ -53,13 +53,12 @@ final class OptionalCheckpoints {
 
   /** Calls back, possibly inside the call, when the entries applied so far need no replay. */
   void saveAll(Runnable done) {
-    whenIdle(
-        () -> {
-          if (unsavedEntries > 0) {
-            request();
-          }
-          whenIdle(done);
-        });
+    whenIdle(() -> {
+      if (unsavedEntries > 0) {
+        request();
+      }
+      whenIdle(done);
+    });
   }
 
   private void whenIdle(Runnable task) {

@@ -111,15 +111,14 @@ public final class DeadBlockHints {
         return;
       }
       Payload piece = encode(left, sequence.lsn());
-      sync.accept(
-          failed -> {
-            if (failed || stopped) {
-              piece.release();
-              end();
-            } else {
-              write(page, piece);
-            }
-          });
+      sync.accept(failed -> {
+        if (failed || stopped) {
+          piece.release();
+          end();
+        } else {
+          write(page, piece);
+        }
+      });
     }
 
     private void write(int page, Payload piece) {

@@ -520,17 +520,16 @@ public final class SegmentCleaner {
         cache.holdAtOnce(map, block, block + 1, MapCache.Need.READ, held);
         return;
       }
-      host.admitLookup(
-          endTurn ->
-              cache.holdAtOnce(
-                  map,
-                  block,
-                  block + 1,
-                  MapCache.Need.READ,
-                  hold -> {
-                    endTurn.run();
-                    held.done(hold);
-                  }));
+      host.admitLookup(endTurn ->
+          cache.holdAtOnce(
+              map,
+              block,
+              block + 1,
+              MapCache.Need.READ,
+              hold -> {
+                endTurn.run();
+                held.done(hold);
+              }));
     }
 
     private MapCache.HoldCallback unlessFailed(Consumer<Hold> then) {

@@ -246,12 +246,11 @@ public final class SegmentWriter {
     shared.segments.closing(full);
     closing.add(shared.segments.sequence(full));
     segment = -1;
-    shared.gate.request(
-        failed -> {
-          if (!failed && !stopped) {
-            writeSummary(full, endPage, listed);
-          }
-        });
+    shared.gate.request(failed -> {
+      if (!failed && !stopped) {
+        writeSummary(full, endPage, listed);
+      }
+    });
   }
 
   private void writeSummary(int full, int endPage, List<LogEntry> listed) {

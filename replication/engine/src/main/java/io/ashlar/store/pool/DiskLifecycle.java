@@ -130,13 +130,11 @@ final class DiskLifecycle {
 
   /** Waits for in-flight operations, which a closed disk would never complete. */
   private void close(PoolDisk disk, ReplicaStore.Callback done) {
-    disk.whenIdle(
-        () ->
-            pool.later(
-                () -> {
-                  disk.store().close();
-                  pool.detach(disk);
-                  done.done(Result.OK);
-                }));
+    disk.whenIdle(() ->
+        pool.later(() -> {
+          disk.store().close();
+          pool.detach(disk);
+          done.done(Result.OK);
+        }));
   }
 }

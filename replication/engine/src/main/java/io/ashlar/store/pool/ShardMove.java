@@ -98,13 +98,12 @@ final class ShardMove {
 
   /** Starts copying once all unmirrored writes have completed. */
   void start() {
-    replica.afterWrites(
-        () -> {
-          if (state == State.MIRRORING) {
-            state = State.COPYING;
-            copyFrom(firstBlock >>> EXTENT_SHIFT);
-          }
-        });
+    replica.afterWrites(() -> {
+      if (state == State.MIRRORING) {
+        state = State.COPYING;
+        copyFrom(firstBlock >>> EXTENT_SHIFT);
+      }
+    });
   }
 
   PoolDisk to() {
@@ -358,19 +357,18 @@ final class ShardMove {
   }
 
   private void switchOver() {
-    target.sync(
-        synced -> {
-          if (state != State.COPYING) {
-            return;
-          }
-          if (pool.observe(to, synced) != Result.OK) {
-            abort(Result.GONE);
-            return;
-          }
-          state = State.SWITCHING;
-          replica.handOver(
-              to, old -> maySwitch(old) ? old.placed(shard, to.id()) : old, this::switched);
-        });
+    target.sync(synced -> {
+      if (state != State.COPYING) {
+        return;
+      }
+      if (pool.observe(to, synced) != Result.OK) {
+        abort(Result.GONE);
+        return;
+      }
+      state = State.SWITCHING;
+      replica.handOver(
+          to, old -> maySwitch(old) ? old.placed(shard, to.id()) : old, this::switched);
+    });
   }
 
   /** Evaluated when the queued change runs. */
@@ -416,11 +414,10 @@ final class ShardMove {
       loser.drop(
           firstBlock,
           endBlock,
-          its.track(
-              result -> {
-                pool.observe(its, result);
-                ended();
-              }));
+          its.track(result -> {
+            pool.observe(its, result);
+            ended();
+          }));
     }
   }
 

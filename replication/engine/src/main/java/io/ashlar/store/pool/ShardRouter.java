@@ -115,7 +115,7 @@ final class ShardRouter {
       }
       at = until;
     }
-    return all;
+    return List.copyOf(all);
   }
 
   private DiskRange route(int shard, long first, long end) {

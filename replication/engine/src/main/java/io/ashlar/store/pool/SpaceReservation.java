@@ -88,12 +88,11 @@ final class SpaceReservation {
 
   /** Releases blocks on the disks that a write does not go to. */
   void use(DiskRange there, int used) {
-    reserving.forEach(
-        (disk, part) -> {
-          if (disk != there.disk() && disk != there.mirror()) {
-            part.unreserve(used);
-          }
-        });
+    reserving.forEach((disk, part) -> {
+      if (disk != there.disk() && disk != there.mirror()) {
+        part.unreserve(used);
+      }
+    });
     subtract(used);
   }
 

@@ -43,11 +43,8 @@ record StaleParts(Map<PoolDisk, LogReplica> parts, Roster.Known stayed, List<Lon
     return parts.values().stream()
         .map(LogReplica::meta)
         .map(ReplicaMeta::spread)
-        .anyMatch(
-            its ->
-                !isProvisional(its)
-                    && epoch(its) == epoch(newest)
-                    && present.containsAll(its.disks()));
+        .anyMatch(its ->
+            !isProvisional(its) && epoch(its) == epoch(newest) && present.containsAll(its.disks()));
   }
 
   static ReplicaMeta marked(ReplicaMeta meta) {

@@ -166,9 +166,8 @@ final class LogSearch {
     CheckpointRecord.SegmentTable table = record.segments();
     return segmentSequence > record.lastSegment()
         || IntStream.range(0, segments.count())
-            .anyMatch(
-                i ->
-                    table.states()[i] == CheckpointRecord.OPEN
-                        && table.sequences()[i] == segmentSequence);
+            .anyMatch(i ->
+                table.states()[i] == CheckpointRecord.OPEN
+                    && table.sequences()[i] == segmentSequence);
   }
 }

@@ -221,12 +221,9 @@ public final class Recovery {
       segments.restoreFree(
           record.segments().free().stream().filter(free -> !used.contains(free)).toList());
       LogMerge log = new LogMerge(record.lsn());
-      found.forEach(
-          one ->
-              log.add(
-                  one.segment(),
-                  one.entries(),
-                  one.scan() == null ? List.of() : one.scan().metas()));
+      found.forEach(one ->
+          log.add(
+              one.segment(), one.entries(), one.scan() == null ? List.of() : one.scan().metas()));
       LogReplay replay = new LogReplay(segments, cache, contents, this::apply);
       replay.run(log);
       stats = new Stats(found.size(), replay.entries());

@@ -250,11 +250,10 @@ public final class OpenReplica {
   /** Appends after all earlier operations, including those that still wait for index pages. */
   private void appendInOrder(List<LogEntry> entries, Callback done) {
     pins.enqueue()
-        .ready(
-            () -> {
-              io.appendEntries(this, entries, Hold.of(List.of()), done);
-              return true;
-            });
+        .ready(() -> {
+          io.appendEntries(this, entries, Hold.of(List.of()), done);
+          return true;
+        });
   }
 
   void sync(Callback done) {

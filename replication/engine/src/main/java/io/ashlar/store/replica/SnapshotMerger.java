@@ -53,12 +53,11 @@ public final class SnapshotMerger {
    * block is removed.
    */
   private void begin(Task task) {
-    task.replica.sync(
-        result -> {
-          if (!stopped && result == Result.OK) {
-            merge(task);
-          }
-        });
+    task.replica.sync(result -> {
+      if (!stopped && result == Result.OK) {
+        merge(task);
+      }
+    });
   }
 
   private void merge(Task task) {

@@ -47,11 +47,10 @@ public final class WritePins {
       OperationSequencer.Slot slot = enqueue();
       HoldCallback held =
           hold ->
-              slot.ready(
-                  () -> {
-                    then.accept(hold);
-                    return true;
-                  });
+              slot.ready(() -> {
+                then.accept(hold);
+                return true;
+              });
       cache.hold(
           map,
           first,

@@ -222,17 +222,16 @@ public final class DiskScheduler {
       }
       inFlight += units;
       window.started(units);
-      job.start.accept(
-          errno -> {
-            inFlight -= units;
-            if (shared) {
-              window.completed(units, sharing.nanos() - startedAt, DiskSharing.QUEUE_NANOS);
-            } else {
-              window.completed(units, device.busyNanos() - startedAt);
-            }
-            pump();
-            job.done.done(errno);
-          });
+      job.start.accept(errno -> {
+        inFlight -= units;
+        if (shared) {
+          window.completed(units, sharing.nanos() - startedAt, DiskSharing.QUEUE_NANOS);
+        } else {
+          window.completed(units, device.busyNanos() - startedAt);
+        }
+        pump();
+        job.done.done(errno);
+      });
     }
 
     private void drop(Job job) {

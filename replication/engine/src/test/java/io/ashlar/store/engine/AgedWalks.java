@@ -149,17 +149,16 @@ final class AgedWalks {
   }
 
   private void loadInterior(VolumeMap map, long extent) {
-    rig.await(
-        done ->
-            rig.store
-                .cache()
-                .holdMid(
-                    map,
-                    VolumeMap.midOf(extent),
-                    hold -> {
-                      hold.release();
-                      done.done(Result.OK);
-                    }));
+    rig.await(done ->
+        rig.store
+            .cache()
+            .holdMid(
+                map,
+                VolumeMap.midOf(extent),
+                hold -> {
+                  hold.release();
+                  done.done(Result.OK);
+                }));
   }
 
   private LongPredicate changedSince(long version) {

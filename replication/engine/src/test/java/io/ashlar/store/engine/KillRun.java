@@ -119,26 +119,24 @@ final class KillRun {
     DataLoop loop = new DataLoop("look");
     LogStore store = KillWriter.open(file, new AlignedPool(1 << 20), loop);
     CompletableFuture<BlockRun> read = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          ReplicaStore replica = store.replica(KillWriter.VOLUME).orElseThrow();
-          replica.read(
-              0,
-              KillOperation.BLOCKS,
-              (result, run) -> {
-                assertThat(result).isEqualTo(ReplicaStore.Result.OK);
-                StoreFixture.checkBytes(replica, run);
-                run.release();
-                read.complete(run);
-              });
-        });
+    loop.execute(() -> {
+      ReplicaStore replica = store.replica(KillWriter.VOLUME).orElseThrow();
+      replica.read(
+          0,
+          KillOperation.BLOCKS,
+          (result, run) -> {
+            assertThat(result).isEqualTo(ReplicaStore.Result.OK);
+            StoreFixture.checkBytes(replica, run);
+            run.release();
+            read.complete(run);
+          });
+    });
     BlockRun found = read.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     CompletableFuture<Long> live = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          live.complete(store.space().liveBytes());
-          store.close();
-        });
+    loop.execute(() -> {
+      live.complete(store.space().liveBytes());
+      store.close();
+    });
     long data = 0;
     for (int block = 0; block < KillOperation.BLOCKS; block++) {
       check(block, found.kinds()[block], found.versions()[block]);

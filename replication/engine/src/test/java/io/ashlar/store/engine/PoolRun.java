@@ -227,12 +227,11 @@ final class PoolRun {
 
   private void sync(ReplicaStore replica) {
     long[] before = answered.clone();
-    replica.sync(
-        result -> {
-          for (int i = 0; result == ReplicaStore.Result.OK && i < blocks; i++) {
-            floor[i] = Math.max(floor[i], before[i]);
-          }
-        });
+    replica.sync(result -> {
+      for (int i = 0; result == ReplicaStore.Result.OK && i < blocks; i++) {
+        floor[i] = Math.max(floor[i], before[i]);
+      }
+    });
   }
 
   private void promise(ReplicaStore replica) {

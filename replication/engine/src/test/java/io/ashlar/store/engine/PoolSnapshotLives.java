@@ -193,13 +193,12 @@ final class PoolSnapshotLives {
   private void sync(ReplicaStore replica) {
     long all = watermark();
     List<Snapshot> made = answered;
-    replica.sync(
-        result -> {
-          if (ok(result)) {
-            synced = made;
-            replica.noteProgress(all, all);
-          }
-        });
+    replica.sync(result -> {
+      if (ok(result)) {
+        synced = made;
+        replica.noteProgress(all, all);
+      }
+    });
   }
 
   /** Of what is intact: changes nothing. */

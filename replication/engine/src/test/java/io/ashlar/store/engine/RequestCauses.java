@@ -44,14 +44,13 @@ final class RequestCauses implements MeteredDisk.Meter {
   /** The requests and KiB of each cause, for one operation. */
   String describe(double operations) {
     return counts.entrySet().stream()
-        .map(
-            cause ->
-                String.format(
-                    Locale.ROOT,
-                    "%s %.3f/%.1f",
-                    cause.getKey(),
-                    cause.getValue().requests / operations,
-                    cause.getValue().bytes / operations / 1024))
+        .map(cause ->
+            String.format(
+                Locale.ROOT,
+                "%s %.3f/%.1f",
+                cause.getKey(),
+                cause.getValue().requests / operations,
+                cause.getValue().bytes / operations / 1024))
         .collect(Collectors.joining(", "));
   }
 

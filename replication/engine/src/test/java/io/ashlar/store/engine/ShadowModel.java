@@ -197,11 +197,10 @@ final class ShadowModel {
   }
 
   private void checkExtents(ReplicaStore replica, Map<Long, Long> least) {
-    least.forEach(
-        (extent, version) ->
-            assertThat(StoreProbe.extentVersion(replica, extent))
-                .as("version of extent %s", extent)
-                .isGreaterThanOrEqualTo(version));
+    least.forEach((extent, version) ->
+        assertThat(StoreProbe.extentVersion(replica, extent))
+            .as("version of extent %s", extent)
+            .isGreaterThanOrEqualTo(version));
     for (int i = 0; i < blocks.length; i++) {
       assertThat(StoreProbe.extentVersion(replica, i / 64))
           .as("version of the extent of block %s", i)

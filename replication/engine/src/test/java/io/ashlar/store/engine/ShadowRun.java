@@ -169,11 +169,10 @@ final class ShadowRun {
   /** A sync promises nothing about the disk's other replicas (I35). */
   private void sync(ReplicaStore replica, ShadowModel model) {
     ShadowModel.Mark mark = model.mark();
-    replica.sync(
-        result -> {
-          assertThat(result).isEqualTo(ReplicaStore.Result.OK);
-          model.durable(mark);
-        });
+    replica.sync(result -> {
+      assertThat(result).isEqualTo(ReplicaStore.Result.OK);
+      model.durable(mark);
+    });
   }
 
   private void persist(String name, ReplicaStore replica) {

@@ -56,9 +56,8 @@ public class Call<T extends ApiObject> {
   /** The encoded path and query, relative to the API's root. */
   public final String target() {
     StringJoiner parameters = new StringJoiner("&", "?", "").setEmptyValue("");
-    query.forEach(
-        (name, values) ->
-            values.forEach(value -> parameters.add(name + "=" + Urls.encode(value.toString()))));
+    query.forEach((name, values) ->
+        values.forEach(value -> parameters.add(name + "=" + Urls.encode(value.toString()))));
     return path + parameters;
   }
 

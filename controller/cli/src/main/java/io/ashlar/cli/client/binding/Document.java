@@ -45,9 +45,8 @@ public record Document(JsonNode json) implements ApiObject {
   /** One for the object, or for each item of a list. Empty for objects without a name or an id. */
   public List<String> names() {
     return (json.has("items") ? json.get("items").valueStream() : Stream.of(json))
-        .flatMap(
-            it ->
-                Stream.of("name", "id", "volumeName").filter(it::hasNonNull).limit(1).map(it::get))
+        .flatMap(it ->
+            Stream.of("name", "id", "volumeName").filter(it::hasNonNull).limit(1).map(it::get))
         .map(JsonNode::asText)
         .toList();
   }

@@ -186,10 +186,9 @@ public final class BackupCommands {
           "backup " + backups.stream().map(Backup::id).toList(),
           Optional.of(backups)
               .filter(all -> all.stream().allMatch(it -> it.state().is(BackupState.READY)))
-              .map(
-                  all ->
-                      "backup '%s' already exists: it was made at %s"
-                          .formatted(name, all.getFirst().createdAt())),
+              .map(all ->
+                  "backup '%s' already exists: it was made at %s"
+                      .formatted(name, all.getFirst().createdAt())),
           notes(),
           () -> await(api, backups));
     }

@@ -39,12 +39,11 @@ final class FileCommands {
     }
     return api.all(Operations.listBackups().newestOf(reference), Backup::id).stream()
         .findFirst()
-        .orElseThrow(
-            () ->
-                new Failure(
-                    ExitCodes.NOT_FOUND,
-                    "claim " + reference + " has no ready backup",
-                    "See 'backup list'."));
+        .orElseThrow(() ->
+            new Failure(
+                ExitCodes.NOT_FOUND,
+                "claim " + reference + " has no ready backup",
+                "See 'backup list'."));
   }
 
   abstract static class FileVerb extends Verb {

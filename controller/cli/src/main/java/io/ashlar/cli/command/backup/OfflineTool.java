@@ -106,11 +106,10 @@ final class OfflineTool {
       Process running = tool.inheritIO().start();
       Runtime.getRuntime()
           .addShutdownHook(
-              new Thread(
-                  () -> {
-                    running.destroy();
-                    running.onExit().join();
-                  }));
+              new Thread(() -> {
+                running.destroy();
+                running.onExit().join();
+              }));
       return running.waitFor();
     } catch (IOException failed) {
       throw new Failure(ExitCodes.FAILED, failed.getMessage(), "Check the installation.");

@@ -203,11 +203,10 @@ final class RestoreCommands {
       try {
         return Optional.of(api.call(Operations.getRestore(inPath(destination))))
             .filter(it -> it.state().is(RestoreState.DONE) && !it.applied().isEmpty())
-            .map(
-                it ->
-                    ("volume '%s' already exists: it was restored from a backup made at %s, and may"
-                            + " have been written to since")
-                        .formatted(destination, it.appliedAt().orElse("an unknown time")));
+            .map(it ->
+                ("volume '%s' already exists: it was restored from a backup made at %s, and may"
+                        + " have been written to since")
+                    .formatted(destination, it.appliedAt().orElse("an unknown time")));
       } catch (Failure failed) {
         if (failed.exitCode() != ExitCodes.NOT_FOUND) {
           throw failed;

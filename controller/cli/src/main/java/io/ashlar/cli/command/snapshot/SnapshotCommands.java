@@ -134,9 +134,8 @@ public final class SnapshotCommands {
       return api.all(Operations.listSnapshots().volume(volumeId), Snapshot::id).stream()
           .filter(it -> it.name().equals(wanted))
           .findFirst()
-          .map(
-              it ->
-                  "snapshot '%s' already exists: it was taken at %s".formatted(name, it.created()));
+          .map(it ->
+              "snapshot '%s' already exists: it was taken at %s".formatted(name, it.created()));
     }
 
     private void take(Api api) throws Failure, InterruptedException {

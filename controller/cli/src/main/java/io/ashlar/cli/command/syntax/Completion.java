@@ -108,10 +108,9 @@ public final class Completion {
     String prefix = partial.startsWith(VolumeParameter.PREFIX) ? VolumeParameter.PREFIX : "";
     return VolumeParameter.with(Support.MUTABLE, Support.IMMUTABLE).stream()
         .filter(it -> !onlyMutable || it.support() == Support.MUTABLE)
-        .flatMap(
-            parameter ->
-                (partial.contains("=") ? choices(parameter) : Stream.of(""))
-                    .map(it -> prefix + parameter.text() + "=" + it));
+        .flatMap(parameter ->
+            (partial.contains("=") ? choices(parameter) : Stream.of(""))
+                .map(it -> prefix + parameter.text() + "=" + it));
   }
 
   private static Stream<String> choices(VolumeParameter parameter) {

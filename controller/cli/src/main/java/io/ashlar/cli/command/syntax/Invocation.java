@@ -161,10 +161,9 @@ public record Invocation(CommandLine command, List<String> arguments) {
     }
     return Optional.ofNullable(children.get(word))
         .or(() -> Optional.ofNullable(SYNONYMS.get(word)).map(children::get))
-        .or(
-            () ->
-                Optional.ofNullable(children.get(word.replaceFirst("s$", "")))
-                    .filter(it -> !it.getSubcommands().isEmpty()));
+        .or(() ->
+            Optional.ofNullable(children.get(word.replaceFirst("s$", "")))
+                .filter(it -> !it.getSubcommands().isEmpty()));
   }
 
   /** The arguments that are neither options nor their values. */

@@ -171,11 +171,9 @@ public final class UsageErrors implements IParameterExceptionHandler {
   private static String similar(String word, Stream<String> names) {
     Set<String> variants = withoutOneLetter(word);
     return names
-        .filter(
-            it ->
-                word.length() > 2
-                    && (it.startsWith(word)
-                        || !Collections.disjoint(variants, withoutOneLetter(it))))
+        .filter(it ->
+            word.length() > 2
+                && (it.startsWith(word) || !Collections.disjoint(variants, withoutOneLetter(it))))
         .findFirst()
         .map("Did you mean '%s'?"::formatted)
         .orElse("");

@@ -82,10 +82,9 @@ final class FileComparison {
             && permissions(before.orElseThrow()).equals(permissions(file));
     if (!sameDirectory) {
       change(before, after)
-          .ifPresent(
-              it ->
-                  differences.add(
-                      new Difference(it, path, file.type(), file.sizeBytes(), file.modifiedAt())));
+          .ifPresent(it ->
+              differences.add(
+                  new Difference(it, path, file.type(), file.sizeBytes(), file.modifiedAt())));
     }
     Map<String, FileInfo> oldEntries = isDirectory(before) ? entries(older, path) : Map.of();
     Map<String, FileInfo> newEntries = isDirectory(after) ? entries(newer, path) : Map.of();

@@ -69,11 +69,10 @@ final class LocalBenchRun implements BenchRun {
     Path device = directory.get().resolve("device");
     var _ = node.run(timeout, "mount", "--", id, "none", device.toString(), "");
     load =
-        thread.submit(
-            () -> {
-              LoadGenerator.run(device, spec.each(), next -> progress = next);
-              return null;
-            });
+        thread.submit(() -> {
+          LoadGenerator.run(device, spec.each(), next -> progress = next);
+          return null;
+        });
   }
 
   @Override

@@ -124,12 +124,11 @@ final class VolumeExport extends Verb {
     return api.all(Operations.listSnapshots().volume(volume), Snapshot::id).stream()
         .filter(it -> it.name().equals(snapshot) || it.id().equals(snapshot))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new Failure(
-                    ExitCodes.NOT_FOUND,
-                    "volume %s has no snapshot '%s'".formatted(volume, snapshot),
-                    "See 'snapshot list'."));
+        .orElseThrow(() ->
+            new Failure(
+                ExitCodes.NOT_FOUND,
+                "volume %s has no snapshot '%s'".formatted(volume, snapshot),
+                "See 'snapshot list'."));
   }
 
   /** The file gets its name only when it is complete. */

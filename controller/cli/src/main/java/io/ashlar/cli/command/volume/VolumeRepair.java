@@ -63,10 +63,8 @@ final class VolumeRepair extends Verb {
     String undo =
         repair
             .snapshot()
-            .map(
-                it ->
-                    "To undo this: %s volume rewind %s --to %s\n"
-                        .formatted(Program.name(), name, it))
+            .map(it ->
+                "To undo this: %s volume rewind %s --to %s\n".formatted(Program.name(), name, it))
             .orElse("");
     print(repair, output + summary(repair, name) + undo);
     if (repair.state().is(RepairState.CORRUPT)) {

@@ -132,11 +132,10 @@ final class VolumeReplicate extends Verb {
   private void requireNodes(Api api, int replicas) throws Failure, InterruptedException {
     long nodes =
         api.call(Operations.listNodes()).items().stream()
-            .filter(
-                it ->
-                    it.reachable()
-                        && it.scheduling().is(Scheduling.ACTIVE)
-                        && !it.computeOnly().orElse(false))
+            .filter(it ->
+                it.reachable()
+                    && it.scheduling().is(Scheduling.ACTIVE)
+                    && !it.computeOnly().orElse(false))
             .count();
     if (nodes <= replicas) {
       throw new Failure(

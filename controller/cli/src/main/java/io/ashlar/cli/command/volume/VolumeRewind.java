@@ -212,10 +212,9 @@ public final class VolumeRewind extends Verb {
             + "\n"
             + ended
                 .safetySnapshot()
-                .map(
-                    it ->
-                        "To undo this: %s volume rewind %s --to %s\n"
-                            .formatted(Program.name(), Terminal.printable(volume), it))
+                .map(it ->
+                    "To undo this: %s volume rewind %s --to %s\n"
+                        .formatted(Program.name(), Terminal.printable(volume), it))
                 .orElse(""));
   }
 

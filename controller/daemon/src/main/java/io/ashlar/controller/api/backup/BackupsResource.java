@@ -70,10 +70,9 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
             .orElseGet(() -> backups.list().stream())
             .filter(Scope.of(exchange)::sees)
             .filter(it -> target.map(it::isIn).orElse(true))
-            .filter(
-                it ->
-                    group.isEmpty()
-                        || (it.manifest().groupSize() > 1 && it.groupName().equals(group.get())))
+            .filter(it ->
+                group.isEmpty()
+                    || (it.manifest().groupSize() > 1 && it.groupName().equals(group.get())))
             .filter(it -> volume.map(names(it.manifest().volume())::contains).orElse(true));
     Page<BackupRecord> page =
         Page.of(
@@ -90,16 +89,11 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
     ClaimHistory history = api.services().histories().ofClaim(claim);
     List<String> choices =
         history.branches().reversed().stream()
-            .flatMap(
-                branch ->
-                    branch
-                        .newest(
-                            it ->
-                                it.backup()
-                                    .filter(BackupRecord::good)
-                                    .filter(scope::sees)
-                                    .isPresent())
-                        .stream())
+            .flatMap(branch ->
+                branch
+                    .newest(it ->
+                        it.backup().filter(BackupRecord::good).filter(scope::sees).isPresent())
+                    .stream())
             .map(RestorePoint::describe)
             .toList();
     Optional<BackupRecord> newest = history.newestBackup();

@@ -102,11 +102,9 @@ public record HistoryResource(ApiServices api, Schedules schedules) implements R
       return Optional.of(claim)
           .filter(_ -> absent.kind() == RefusedException.Kind.NOT_FOUND && claim.length == 2)
           .filter(_ -> !scope.isTenant() || scope.namespaces().contains(claim[0]))
-          .map(
-              _ ->
-                  scope.visible(
-                      histories.ofClaim(claim[0] + "/" + claim[1]).within(claim[0]),
-                      Optional.empty()))
+          .map(_ ->
+              scope.visible(
+                  histories.ofClaim(claim[0] + "/" + claim[1]).within(claim[0]), Optional.empty()))
           .filter(it -> !it.heads().isEmpty())
           .map(it -> new Found(it, Optional.empty()))
           .orElseThrow(() -> absent);
@@ -126,12 +124,11 @@ public record HistoryResource(ApiServices api, Schedules schedules) implements R
     Branch head = found.holder.flatMap(history::branch).orElseGet(() -> history.heads().getFirst());
     return history
         .at(head, time.toEpochMilli(), RestorePoint::isReadable)
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    RefusedException.Kind.NOT_FOUND,
-                    "no restore point has its data of %s or earlier",
-                    time));
+        .orElseThrow(() ->
+            new RefusedException(
+                RefusedException.Kind.NOT_FOUND,
+                "no restore point has its data of %s or earlier",
+                time));
   }
 
   private void acknowledge(Context exchange) {
@@ -160,15 +157,11 @@ public record HistoryResource(ApiServices api, Schedules schedules) implements R
             history.branches().reversed().stream().map(it -> BranchJson.of(it, heads)).toList(),
             schedules.holds(history).reversed().stream()
                 .filter(it -> only.map(it.point()::equals).orElse(true))
-                .map(
-                    it ->
-                        PointJson.of(
-                            it,
-                            history
-                                .branch(it.point().volume())
-                                .orElseThrow()
-                                .isDiscarded(it.point()),
-                            Scope.of(exchange).isTenant()))
+                .map(it ->
+                    PointJson.of(
+                        it,
+                        history.branch(it.point().volume()).orElseThrow().isDiscarded(it.point()),
+                        Scope.of(exchange).isTenant()))
                 .toList()));
   }
 }

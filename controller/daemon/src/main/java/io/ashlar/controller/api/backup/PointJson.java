@@ -40,12 +40,11 @@ record PointJson(
         point.backup().map(BackupRecord::target),
         state,
         held.holds().stream()
-            .map(
-                it ->
-                    new HoldJson(
-                        word(it.kind()),
-                        Optional.of(it.by()).filter(by -> !by.isEmpty() && !forTenant),
-                        it.untilMillis().map(BackupJson::time)))
+            .map(it ->
+                new HoldJson(
+                    word(it.kind()),
+                    Optional.of(it.by()).filter(by -> !by.isEmpty() && !forTenant),
+                    it.untilMillis().map(BackupJson::time)))
             .toList());
   }
 

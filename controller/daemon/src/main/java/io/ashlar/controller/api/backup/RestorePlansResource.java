@@ -148,10 +148,9 @@ public record RestorePlansResource(ApiServices api, BackupContext backups) imple
         namespace,
         Objects.toString(wanted.target(), ""),
         LabelSelector.parse(Objects.toString(wanted.selector(), ""))
-            .orElseThrow(
-                () ->
-                    Checks.invalid(
-                        "invalid selector '%s': use the syntax of kubectl -l", wanted.selector())),
+            .orElseThrow(() ->
+                Checks.invalid(
+                    "invalid selector '%s': use the syntax of kubectl -l", wanted.selector())),
         names(wanted.claims(), namespace),
         names(wanted.exclude(), namespace),
         Objects.toString(wanted.cluster(), ""),

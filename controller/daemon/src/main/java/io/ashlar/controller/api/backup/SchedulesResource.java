@@ -51,13 +51,12 @@ public record SchedulesResource(Schedules schedules) implements Resource {
           value.message(),
           expiring.stream()
               .findFirst()
-              .map(
-                  first ->
-                      "Restore points that it no longer keeps, and deletes after %s: %d. %s"
-                          .formatted(
-                              BackupJson.time(first.holds().getFirst().untilMillis().orElseThrow()),
-                              expiring.size(),
-                              value.retention().orElseThrow().remedy())));
+              .map(first ->
+                  "Restore points that it no longer keeps, and deletes after %s: %d. %s"
+                      .formatted(
+                          BackupJson.time(first.holds().getFirst().untilMillis().orElseThrow()),
+                          expiring.size(),
+                          value.retention().orElseThrow().remedy())));
     }
   }
 

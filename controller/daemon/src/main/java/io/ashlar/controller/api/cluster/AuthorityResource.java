@@ -42,11 +42,10 @@ public record AuthorityResource(ApiServices context) implements Resource {
   private TrustService trust() {
     return context
         .trust()
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    RefusedException.Kind.WRONG_STATE,
-                    "there are no certificates: the controller runs with --plain-text"));
+        .orElseThrow(() ->
+            new RefusedException(
+                RefusedException.Kind.WRONG_STATE,
+                "there are no certificates: the controller runs with --plain-text"));
   }
 
   private void get(Context exchange) {

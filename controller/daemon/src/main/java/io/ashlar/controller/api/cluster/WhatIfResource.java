@@ -47,12 +47,8 @@ public record WhatIfResource(ApiServices context) implements Resource {
             .flatMap(names -> Arrays.stream(names.split(",", -1)))
             .map(String::strip)
             .filter(name -> !name.isEmpty())
-            .map(
-                name ->
-                    ledger
-                        .node(new NodeId(name))
-                        .orElseThrow(() -> NodeOperations.notFound(name))
-                        .id())
+            .map(name ->
+                ledger.node(new NodeId(name)).orElseThrow(() -> NodeOperations.notFound(name)).id())
             .collect(Collectors.toSet());
     RebuildPlan plan = RebuildPlan.without(ledger, lost);
     Json.respond(

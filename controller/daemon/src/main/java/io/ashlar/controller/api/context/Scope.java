@@ -147,10 +147,9 @@ public final class Scope {
 
   private Optional<String> ownNamespaceOf(VolumeRecord volume) {
     return namespaceOf(volume)
-        .filter(
-            it ->
-                namespaces().contains(it)
-                    && (!volume.trashed() || ownership.get().ownsTrashed(volume, it)));
+        .filter(it ->
+            namespaces().contains(it)
+                && (!volume.trashed() || ownership.get().ownsTrashed(volume, it)));
   }
 
   public boolean sees(BackupRecord backup) {

@@ -128,22 +128,20 @@ final class ChangeSentences {
     String given =
         OPTIONAL
             .matcher(template)
-            .replaceAll(
-                part ->
-                    FIELD
-                            .matcher(part.group(1))
-                            .results()
-                            .allMatch(
-                                it -> !fields.getOrDefault(it.group(1), "false").matches("false|"))
-                        ? "$1"
-                        : "");
+            .replaceAll(part ->
+                FIELD
+                        .matcher(part.group(1))
+                        .results()
+                        .allMatch(
+                            it -> !fields.getOrDefault(it.group(1), "false").matches("false|"))
+                    ? "$1"
+                    : "");
     return FIELD
             .matcher(given)
-            .replaceAll(
-                it ->
-                    it.group().startsWith("{?")
-                        ? ""
-                        : Matcher.quoteReplacement(fields.getOrDefault(it.group(1), "(unnamed)")))
+            .replaceAll(it ->
+                it.group().startsWith("{?")
+                    ? ""
+                    : Matcher.quoteReplacement(fields.getOrDefault(it.group(1), "(unnamed)")))
         + ".";
   }
 

@@ -25,9 +25,8 @@ final class Credentials {
         .filter(body::hasNonNull)
         .forEach(field -> body.put(field, address(body.get(field).asText())));
     Stream.of("secret", "keySecret")
-        .filter(
-            field ->
-                body.hasNonNull(field) && !SECRET_NAME.matcher(body.get(field).asText()).matches())
+        .filter(field ->
+            body.hasNonNull(field) && !SECRET_NAME.matcher(body.get(field).asText()).matches())
         .forEach(field -> body.put(field, REDACTED));
     return body;
   }

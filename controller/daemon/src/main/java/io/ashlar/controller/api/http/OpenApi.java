@@ -34,14 +34,13 @@ final class OpenApi {
 
   private static void merge(ObjectNode into, ObjectNode from) {
     from.properties()
-        .forEach(
-            field -> {
-              JsonNode there = into.get(field.getKey());
-              if (there instanceof ObjectNode inner) {
-                merge(inner, (ObjectNode) field.getValue());
-              } else {
-                into.set(field.getKey(), field.getValue());
-              }
-            });
+        .forEach(field -> {
+          JsonNode there = into.get(field.getKey());
+          if (there instanceof ObjectNode inner) {
+            merge(inner, (ObjectNode) field.getValue());
+          } else {
+            into.set(field.getKey(), field.getValue());
+          }
+        });
   }
 }

@@ -24,14 +24,13 @@ public final class Requests {
     exchange.queryParamMap().keySet().stream()
         .filter(name -> !known.contains(name))
         .findFirst()
-        .ifPresent(
-            name -> {
-              throw new RefusedException(
-                  Kind.INVALID,
-                  "there is no parameter '%s' here, but %s",
-                  name,
-                  known.isEmpty() ? "none at all" : known.stream().sorted().toList());
-            });
+        .ifPresent(name -> {
+          throw new RefusedException(
+              Kind.INVALID,
+              "there is no parameter '%s' here, but %s",
+              name,
+              known.isEmpty() ? "none at all" : known.stream().sorted().toList());
+        });
   }
 
   public static Optional<String> query(Context exchange, String name) {

@@ -28,11 +28,10 @@ public record Session(Caller caller, Runnable signOut) {
 
   private static Optional<String> token(Context exchange) {
     return Optional.ofNullable(exchange.header(TOKEN_HEADER))
-        .or(
-            () ->
-                Optional.ofNullable(exchange.header("Authorization"))
-                    .filter(it -> it.startsWith(SCHEME))
-                    .map(it -> it.substring(SCHEME.length())))
+        .or(() ->
+            Optional.ofNullable(exchange.header("Authorization"))
+                .filter(it -> it.startsWith(SCHEME))
+                .map(it -> it.substring(SCHEME.length())))
         .filter(it -> !it.isBlank());
   }
 

@@ -75,13 +75,12 @@ public final class NodesResource implements Resource {
         Arrays.stream(Scheduling.values())
             .filter(each -> each.text().equals(wanted.scheduling()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.INVALID,
-                        "scheduling is '%s': want one of %s",
-                        wanted.scheduling(),
-                        Arrays.stream(Scheduling.values()).map(Scheduling::text).toList()));
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.INVALID,
+                    "scheduling is '%s': want one of %s",
+                    wanted.scheduling(),
+                    Arrays.stream(Scheduling.values()).map(Scheduling::text).toList()));
     operations.schedule(new NodeId(exchange.pathParam("node")), scheduling);
     get(exchange);
   }
@@ -121,17 +120,15 @@ public final class NodesResource implements Resource {
             .map(Durations::parse);
     NodeToken made =
         trust
-            .flatMap(
-                it ->
-                    it.trust()
-                        .joinToken(node, lifetime)
-                        .map(token -> new NodeToken(token, Pem.of(it.authorities().trusted()))))
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.WRONG_STATE,
-                        "nodes need no --tls-token here: the controller runs with --plain-text, or"
-                            + " on Kubernetes, where they use their service account"));
+            .flatMap(it ->
+                it.trust()
+                    .joinToken(node, lifetime)
+                    .map(token -> new NodeToken(token, Pem.of(it.authorities().trusted()))))
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.WRONG_STATE,
+                    "nodes need no --tls-token here: the controller runs with --plain-text, or"
+                        + " on Kubernetes, where they use their service account"));
     Json.respond(exchange, 200, Json.TYPE, made);
   }
 
@@ -161,14 +158,13 @@ public final class NodesResource implements Resource {
   private List<NodeJson> json(List<NodeStatus> nodes, List<VolumeRecord> volumes) {
     Map<NodeId, NodeStatsReply> samples = stats.of(nodes.stream().map(NodeStatus::id).toList());
     return Candidates.of(nodes, volumes).stream()
-        .map(
-            node ->
-                NodeJson.of(
-                    node,
-                    volumes.stream().filter(each -> each.usedBy(node.id())).count(),
-                    Optional.ofNullable(samples.get(node.id())),
-                    cluster.nodes().connectivity().links(),
-                    cluster.nodes().observations().quarantines()))
+        .map(node ->
+            NodeJson.of(
+                node,
+                volumes.stream().filter(each -> each.usedBy(node.id())).count(),
+                Optional.ofNullable(samples.get(node.id())),
+                cluster.nodes().connectivity().links(),
+                cluster.nodes().observations().quarantines()))
         .toList();
   }
 }

@@ -62,11 +62,10 @@ public record BranchesResource(ApiServices context) implements Resource {
         Scope.of(exchange)
             .services()
             .branches()
-            .orElseThrow(
-                () ->
-                    Checks.invalid(
-                        "branches need Kubernetes: use 'ashlar volume create' with"
-                            + " clone-mode=linked"))
+            .orElseThrow(() ->
+                Checks.invalid(
+                    "branches need Kubernetes: use 'ashlar volume create' with"
+                        + " clone-mode=linked"))
             .create(
                 new BranchService.Request(
                     sources,

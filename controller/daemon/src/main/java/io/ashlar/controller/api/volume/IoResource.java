@@ -61,18 +61,16 @@ public record IoResource(ApiServices context) implements Resource {
     List<VolumeRecord> volumes =
         Requests.query(exchange, "volume")
             .map(it -> List.of(scope.volume(it).value()))
-            .orElseGet(
-                () ->
-                    context.cluster().volumes().cached().values().stream()
-                        .filter(scope::sees)
-                        .toList());
+            .orElseGet(() ->
+                context.cluster().volumes().cached().values().stream()
+                    .filter(scope::sees)
+                    .toList());
     Map<NodeId, NodeStatsReply> stats =
         context.stats().of(volumes.stream().flatMap(it -> node(it).stream()).toList());
     List<Sample> samples =
         volumes.stream()
-            .flatMap(
-                volume ->
-                    node(volume).map(stats::get).flatMap(it -> sample(volume, it, lookup)).stream())
+            .flatMap(volume ->
+                node(volume).map(stats::get).flatMap(it -> sample(volume, it, lookup)).stream())
             .toList();
     Json.respond(exchange, 200, Json.TYPE, Map.of("items", samples));
   }
@@ -84,21 +82,20 @@ public record IoResource(ApiServices context) implements Resource {
   private static Optional<Sample> sample(
       VolumeRecord volume, NodeStatsReply stats, VolumeLookup lookup) {
     return Optional.ofNullable(stats.getIoMap().get(volume.id().value()))
-        .map(
-            io ->
-                new Sample(
-                    volume.id().value(),
-                    volume.spec().name(),
-                    lookup.claim(volume).orElse(null),
-                    node(volume).orElseThrow().value(),
-                    stats.getSampledNanos(),
-                    io.getErrors(),
-                    stats
-                        .getVolumeTimingsOrDefault(
-                            volume.id().value(), VolumeTiming.getDefaultInstance())
-                        .getLimitNanos(),
-                    new Totals(io.getRead()),
-                    new Totals(io.getWrite()),
-                    new Totals(io.getFlush())));
+        .map(io ->
+            new Sample(
+                volume.id().value(),
+                volume.spec().name(),
+                lookup.claim(volume).orElse(null),
+                node(volume).orElseThrow().value(),
+                stats.getSampledNanos(),
+                io.getErrors(),
+                stats
+                    .getVolumeTimingsOrDefault(
+                        volume.id().value(), VolumeTiming.getDefaultInstance())
+                    .getLimitNanos(),
+                new Totals(io.getRead()),
+                new Totals(io.getWrite()),
+                new Totals(io.getFlush())));
   }
 }

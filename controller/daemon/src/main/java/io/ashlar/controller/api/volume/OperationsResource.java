@@ -72,11 +72,9 @@ public record OperationsResource(ApiServices context) implements Resource {
         operations
             .all(visible(exchange))
             .filter(it -> all || it.isRunning() || it.status().cancellable())
-            .filter(
-                it ->
-                    volume.isEmpty()
-                        || it.volumes().stream()
-                            .anyMatch(subject -> isNamed(subject, volume.get())))
+            .filter(it ->
+                volume.isEmpty()
+                    || it.volumes().stream().anyMatch(subject -> isNamed(subject, volume.get())))
             .sorted(RUNNING_THEN_NEWEST)
             .toList();
     Deadline deadline = Deadline.after(context.cluster().platform(), OBSERVE_TIME);
@@ -129,11 +127,9 @@ public record OperationsResource(ApiServices context) implements Resource {
             .rewind()
             .filter(_ -> operation.kind() == Operation.Kind.REWIND)
             .flatMap(Rewind::group)
-            .ifPresent(
-                it ->
-                    scope.requireAdminFor(
-                        it.volumes().size() > operation.volumes().size(),
-                        "cancelling this rewind"));
+            .ifPresent(it ->
+                scope.requireAdminFor(
+                    it.volumes().size() > operation.volumes().size(), "cancelling this rewind"));
       }
     }
     AuditLog.noteVolume(exchange, operation.volumes().getFirst().id());
@@ -146,11 +142,10 @@ public record OperationsResource(ApiServices context) implements Resource {
     return context
         .operations()
         .find(id, visible(exchange))
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    RefusedException.Kind.NOT_FOUND,
-                    "operation '%s' does not exist, or has ended and left no record",
-                    id));
+        .orElseThrow(() ->
+            new RefusedException(
+                RefusedException.Kind.NOT_FOUND,
+                "operation '%s' does not exist, or has ended and left no record",
+                id));
   }
 }

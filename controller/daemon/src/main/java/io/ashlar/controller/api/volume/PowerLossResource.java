@@ -53,14 +53,13 @@ public record PowerLossResource(ApiServices context) implements Resource {
     VolumeLookup lookup = context.lookup();
     List<Item> items =
         service().waits().stream()
-            .map(
-                it ->
-                    new Item(
-                        it.volume().id().value(),
-                        lookup.displayName(it.volume()),
-                        it.missing(),
-                        it.left().map(Duration::toSeconds).orElse(null),
-                        it.inUse()))
+            .map(it ->
+                new Item(
+                    it.volume().id().value(),
+                    lookup.displayName(it.volume()),
+                    it.missing(),
+                    it.left().map(Duration::toSeconds).orElse(null),
+                    it.inUse()))
             .sorted(Comparator.comparing(Item::name))
             .toList();
     Json.respond(exchange, 200, Json.TYPE, new Page(items));

@@ -166,11 +166,9 @@ public record RewindResource(ApiServices context) implements Resource {
             union(plans, RewindService.Plan::pods),
             ids.stream()
                 .distinct()
-                .map(
-                    it ->
-                        new Operation.Subject(
-                            it,
-                            context.cluster().cachedVolume(it).map(lookup::displayName).orElse(it)))
+                .map(it ->
+                    new Operation.Subject(
+                        it, context.cluster().cachedVolume(it).map(lookup::displayName).orElse(it)))
                 .toList()));
   }
 
@@ -185,11 +183,10 @@ public record RewindResource(ApiServices context) implements Resource {
     return volumes.stream()
         .flatMap(it -> history.targetsMissingRewindOf(it).stream())
         .distinct()
-        .map(
-            it ->
-                ("target %s is read-only or unavailable; until it has recorded the rewind, another"
-                        + " cluster may restore the discarded data from it")
-                    .formatted(it));
+        .map(it ->
+            ("target %s is read-only or unavailable; until it has recorded the rewind, another"
+                    + " cluster may restore the discarded data from it")
+                .formatted(it));
   }
 
   private static List<String> union(
@@ -274,12 +271,11 @@ public record RewindResource(ApiServices context) implements Resource {
     Rewind rewind =
         volume
             .rewind()
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        RefusedException.Kind.NOT_FOUND,
-                        "volume '%s' has never been rewound",
-                        volume.spec().name()));
+            .orElseThrow(() ->
+                new RefusedException(
+                    RefusedException.Kind.NOT_FOUND,
+                    "volume '%s' has never been rewound",
+                    volume.spec().name()));
     boolean unfinished =
         rewind.failure().isEmpty() && volume.membership().rollback() == rewind.snapshot();
     String state =

@@ -107,14 +107,13 @@ final class VolumeDetails {
         .coordinator()
         .map(it -> stats.get(it.node()))
         .map(node -> node.getResyncsMap().get(volume.id().value()))
-        .map(
-            at ->
-                new NodeAgents.Resync(
-                    at.getReplica(),
-                    at.getDoneBytes(),
-                    at.getLeftBytes(),
-                    at.getBytesPerSecond(),
-                    at.getSecondsLeft()))
+        .map(at ->
+            new NodeAgents.Resync(
+                at.getReplica(),
+                at.getDoneBytes(),
+                at.getLeftBytes(),
+                at.getBytesPerSecond(),
+                at.getSecondsLeft()))
         .stream()
         .toList();
   }

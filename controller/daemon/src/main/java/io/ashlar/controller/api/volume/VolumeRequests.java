@@ -137,12 +137,11 @@ public final class VolumeRequests {
     if (parameters == null) {
       return Map.of();
     }
-    parameters.forEach(
-        (key, value) -> {
-          if (value == null) {
-            throw invalid("parameter '%s' is null: want a text", key);
-          }
-        });
+    parameters.forEach((key, value) -> {
+      if (value == null) {
+        throw invalid("parameter '%s' is null: want a text", key);
+      }
+    });
     return parameters;
   }
 

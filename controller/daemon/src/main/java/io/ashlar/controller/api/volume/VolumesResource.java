@@ -127,10 +127,8 @@ public final class VolumesResource implements Resource {
     VolumeDetails details = new VolumeDetails(context, Scope.of(exchange), page.entries());
     List<VolumeJson> items =
         page.entries().stream()
-            .map(
-                volume ->
-                    VolumeJson.of(
-                        volume, details, details.resyncs(volume.value()), Optional.empty()))
+            .map(volume ->
+                VolumeJson.of(volume, details, details.resyncs(volume.value()), Optional.empty()))
             .toList();
     Json.respond(exchange, 200, Json.TYPE, new Listing(items, page.nextToken()));
   }

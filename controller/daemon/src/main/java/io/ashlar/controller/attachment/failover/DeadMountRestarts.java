@@ -49,13 +49,8 @@ public final class DeadMountRestarts {
     handledAtNanos.values().removeIf(at -> clock.nanos() - at > BACKOFF.toNanos());
     affected
         .keySet()
-        .removeIf(
-            mount ->
-                !cluster
-                    .nodes()
-                    .faults()
-                    .deadMounts(mount.node())
-                    .contains(mount.volume().value()));
+        .removeIf(mount ->
+            !cluster.nodes().faults().deadMounts(mount.node()).contains(mount.volume().value()));
     for (NodeStatus node : cluster.nodes().all()) {
       List<VolumeId> due =
           cluster.nodes().faults().deadMounts(node.id()).stream()
@@ -74,9 +69,8 @@ public final class DeadMountRestarts {
     return VolumeKeys.ofId(id)
         .flatMap(cluster.volumes().cached()::get)
         .map(Versioned::value)
-        .filter(
-            record ->
-                record.id().value().equals(id) && cluster.health().of(record).state().writable())
+        .filter(record ->
+            record.id().value().equals(id) && cluster.health().of(record).state().writable())
         .map(VolumeRecord::id);
   }
 
@@ -98,22 +92,20 @@ public final class DeadMountRestarts {
       events.volume(
           mount.volume(),
           exemption
-              .map(
-                  why ->
-                      Events.warning(
-                          "PodRestartNeeded",
-                          "Pod %s has a dead mount on node %s. Delete the pod; Ashlar does not,"
-                              + " because %s",
-                          pod,
-                          mount.node(),
-                          why))
-              .orElseGet(
-                  () ->
-                      Events.warning(
-                          "PodRestarted",
-                          "Deleted pod %s because its mount on node %s is dead",
-                          pod,
-                          mount.node())));
+              .map(why ->
+                  Events.warning(
+                      "PodRestartNeeded",
+                      "Pod %s has a dead mount on node %s. Delete the pod; Ashlar does not,"
+                          + " because %s",
+                      pod,
+                      mount.node(),
+                      why))
+              .orElseGet(() ->
+                  Events.warning(
+                      "PodRestarted",
+                      "Deleted pod %s because its mount on node %s is dead",
+                      pod,
+                      mount.node())));
     }
   }
 }

@@ -20,12 +20,11 @@ public record DeletedNodeAttachments(Machines machines, Workloads workloads) {
   public void step() {
     workloads
         .attachments()
-        .forEach(
-            (node, volumes) -> {
-              if (machines.cached(node).isEmpty()) {
-                detachUnused(node, volumes);
-              }
-            });
+        .forEach((node, volumes) -> {
+          if (machines.cached(node).isEmpty()) {
+            detachUnused(node, volumes);
+          }
+        });
   }
 
   private void detachUnused(NodeId node, Set<VolumeId> attached) {

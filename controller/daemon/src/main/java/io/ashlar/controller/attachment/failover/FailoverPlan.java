@@ -59,13 +59,11 @@ record FailoverPlan(List<Workload> moving, Map<Workload, String> staying) {
       return Optional.of("the node is still ready");
     }
     return pod.exemption()
-        .or(
-            () ->
-                pod.volumes().stream()
-                    .filter(survives.negate())
-                    .findFirst()
-                    .map(
-                        volume ->
-                            "volume " + volume + " has no in-sync replica on another live node"));
+        .or(() ->
+            pod.volumes().stream()
+                .filter(survives.negate())
+                .findFirst()
+                .map(
+                    volume -> "volume " + volume + " has no in-sync replica on another live node"));
   }
 }

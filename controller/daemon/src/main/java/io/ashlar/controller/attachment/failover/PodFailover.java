@@ -77,11 +77,10 @@ public final class PodFailover {
     quarantinedAtNanos.values().removeIf(at -> clock.nanos() - at > QUARANTINE_MIN.toNanos());
     progress
         .entrySet()
-        .removeIf(
-            it ->
-                !losses.containsKey(it.getKey())
-                    && !blocked.anyOn(it.getKey())
-                    && it.getValue().fencing().isEmpty());
+        .removeIf(it ->
+            !losses.containsKey(it.getKey())
+                && !blocked.anyOn(it.getKey())
+                && it.getValue().fencing().isEmpty());
     Set<NodeId> nodes = new LinkedHashSet<>();
     cluster.nodes().all().forEach(status -> nodes.add(status.id()));
     nodes.addAll(losses.keySet());
@@ -125,11 +124,9 @@ public final class PodFailover {
         machines
             .cached(node)
             .filter(Machine::quarantined)
-            .filter(
-                machine ->
-                    cluster.nodes().isHeard(node)
-                        || (machine.ready()
-                            && cluster.nodes().unreachableFor(node).toMinutes() >= 1))
+            .filter(machine ->
+                cluster.nodes().isHeard(node)
+                    || (machine.ready() && cluster.nodes().unreachableFor(node).toMinutes() >= 1))
             .isPresent();
     if (back
         && !quarantinedAtNanos.containsKey(node)
@@ -166,20 +163,19 @@ public final class PodFailover {
     }
     if (current.isPresent() && loss != NodeLoss.LEASE_STALE) {
       plan.staying()
-          .forEach(
-              (pod, why) -> {
-                if (affected.test(pod) && skipped.add(pod.uid())) {
-                  notify(
+          .forEach((pod, why) -> {
+            if (affected.test(pod) && skipped.add(pod.uid())) {
+              notify(
+                  pod,
+                  Events.warning(
+                      "FailoverSkipped",
+                      "Pod %s stays on %s node %s: %s",
                       pod,
-                      Events.warning(
-                          "FailoverSkipped",
-                          "Pod %s stays on %s node %s: %s",
-                          pod,
-                          loss == NodeLoss.CUT_OFF ? "cut-off" : "lost",
-                          node,
-                          why));
-                }
-              });
+                      loss == NodeLoss.CUT_OFF ? "cut-off" : "lost",
+                      node,
+                      why));
+            }
+          });
     }
     pods.forEach(pod -> released.removeAll(pod.volumes()));
     if (!released.isEmpty()) {
@@ -247,16 +243,14 @@ public final class PodFailover {
       hold &=
           cluster
               .volume(id)
-              .flatMap(
-                  volume ->
-                      volume.value().usedBy(node)
-                          ? cluster.volumes().swap(volume, volume.value().revoked(node))
-                          : Optional.of(volume))
+              .flatMap(volume ->
+                  volume.value().usedBy(node)
+                      ? cluster.volumes().swap(volume, volume.value().revoked(node))
+                      : Optional.of(volume))
               .filter(volume -> volume.value().operations().fencing().isEmpty())
               .filter(volume -> !volume.value().isFencing(node))
-              .filter(
-                  volume ->
-                      !volume.value().shared() || new ShareAccess(cluster).fence(volume, node))
+              .filter(volume ->
+                  !volume.value().shared() || new ShareAccess(cluster).fence(volume, node))
               .isPresent();
     }
     return hold;

@@ -41,10 +41,9 @@ public record ServerLoss(Cluster cluster, Predicate<String> gatewayResponds) {
     int port = HostPort.parse(advertised).port();
     return Stream.concat(
             cluster.nodes().find(node).stream()
-                .map(
-                    it ->
-                        new HostPort(HostPort.parse(it.record().agentAddress()).host(), port)
-                            .toString()),
+                .map(it ->
+                    new HostPort(HostPort.parse(it.record().agentAddress()).host(), port)
+                        .toString()),
             Stream.of(advertised))
         .distinct();
   }

@@ -43,11 +43,10 @@ record ServerPlacement(Cluster cluster) {
 
   boolean hasAlternative(VolumeRecord record, NodeId node) {
     return candidates(record)
-        .anyMatch(
-            other ->
-                !other.equals(node)
-                    && !isLeaving(record, other)
-                    && !cluster.nodes().connectivity().isCutOff(other));
+        .anyMatch(other ->
+            !other.equals(node)
+                && !isLeaving(record, other)
+                && !cluster.nodes().connectivity().isCutOff(other));
   }
 
   private Stream<NodeId> candidates(VolumeRecord record) {

@@ -52,12 +52,11 @@ public final class ShareDirectoryService extends ShareDirectoryGrpc.ShareDirecto
   /** Whether the calling node stores, serves or mounts it. Others learn only that they do not. */
   private boolean isCallers(VolumeRecord record) {
     return PeerCheck.caller()
-        .map(
-            caller ->
-                Stream.concat(
-                        VolumeNodes.of(record.membership()).stream(),
-                        Share.of(record).clients().stream().map(Publication::node))
-                    .anyMatch(it -> TlsNames.node(it.value()).equals(caller)))
+        .map(caller ->
+            Stream.concat(
+                    VolumeNodes.of(record.membership()).stream(),
+                    Share.of(record).clients().stream().map(Publication::node))
+                .anyMatch(it -> TlsNames.node(it.value()).equals(caller)))
         .orElse(true);
   }
 }

@@ -106,20 +106,19 @@ public final class ShareReconciler {
         .cached()
         .get(key)
         .filter(it -> mayChange(it.value()))
-        .ifPresent(
-            volume -> {
-              Observed seen = observed.computeIfAbsent(key, _ -> new Observed());
-              volume
-                  .value()
-                  .membership()
-                  .attachment()
-                  .ifPresentOrElse(
-                      at -> supervise(volume, at, seen),
-                      () ->
-                          placement
-                              .choose(volume.value(), seen.failedOn)
-                              .ifPresent(node -> attach(volume, node)));
-            });
+        .ifPresent(volume -> {
+          Observed seen = observed.computeIfAbsent(key, _ -> new Observed());
+          volume
+              .value()
+              .membership()
+              .attachment()
+              .ifPresentOrElse(
+                  at -> supervise(volume, at, seen),
+                  () ->
+                      placement
+                          .choose(volume.value(), seen.failedOn)
+                          .ifPresent(node -> attach(volume, node)));
+        });
     return Step.DONE;
   }
 

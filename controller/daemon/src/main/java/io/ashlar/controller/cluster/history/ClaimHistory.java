@@ -33,32 +33,24 @@ public record ClaimHistory(String cluster, List<Branch> branches) {
     return new ClaimHistory(
         cluster,
         branches.stream()
-            .filter(
-                it ->
-                    it.record()
-                        .flatMap(volume -> volume.spec().claim())
-                        .map(claim -> claim.namespace().equals(namespace))
-                        .orElse(true))
-            .map(
-                it ->
-                    new Branch(
-                        it.volume(),
-                        it.lineage(),
-                        it.record(),
-                        it.points().stream()
-                            .filter(
-                                point ->
-                                    point
-                                        .backup()
-                                        .map(
-                                            backup ->
-                                                backup
-                                                    .manifest()
-                                                    .volume()
-                                                    .namespace()
-                                                    .equals(namespace))
-                                        .orElse(true))
-                            .toList()))
+            .filter(it ->
+                it.record()
+                    .flatMap(volume -> volume.spec().claim())
+                    .map(claim -> claim.namespace().equals(namespace))
+                    .orElse(true))
+            .map(it ->
+                new Branch(
+                    it.volume(),
+                    it.lineage(),
+                    it.record(),
+                    it.points().stream()
+                        .filter(point ->
+                            point
+                                .backup()
+                                .map(backup ->
+                                    backup.manifest().volume().namespace().equals(namespace))
+                                .orElse(true))
+                        .toList()))
             .filter(it -> it.record().isPresent() || it.hasData())
             .toList());
   }
@@ -138,13 +130,12 @@ public record ClaimHistory(String cluster, List<Branch> branches) {
                 .filter(it -> it.tookClaimOf(volume, former))
                 .isPresent();
     return branches.reversed().stream()
-        .map(
-            it ->
-                new Branch(
-                    it.volume(),
-                    it.lineage(),
-                    it.record(),
-                    it.points().stream().filter(sinceTakeover).toList()))
+        .map(it ->
+            new Branch(
+                it.volume(),
+                it.lineage(),
+                it.record(),
+                it.points().stream().filter(sinceTakeover).toList()))
         .filter(Branch::hasData)
         .findFirst();
   }
@@ -176,10 +167,9 @@ public record ClaimHistory(String cluster, List<Branch> branches) {
     Stream<Branch.State> earlier =
         branches.stream()
             .filter(it -> lineage.knows(it.volume()))
-            .filter(
-                it ->
-                    it.lineage().cluster().equals(lineage.cluster())
-                        || it.volume().equals(lineage.predecessor()))
+            .filter(it ->
+                it.lineage().cluster().equals(lineage.cluster())
+                    || it.volume().equals(lineage.predecessor()))
             .flatMap(it -> it.at(Math.min(millis, lineage.sinceMillis()), wanted).stream());
     return Stream.concat(own.filter(it -> it.point().number() > foreignUpTo).stream(), earlier)
         .max(Comparator.comparingLong(Branch.State::sinceMillis))

@@ -53,12 +53,11 @@ public final class DeletionGate {
         .nodes()
         .time()
         .disagreement()
-        .or(
-            () ->
-                Optional.of(
-                        "the disks hold volumes without a record, which may need snapshots or"
-                            + " backups")
-                    .filter(_ -> UnrecordedReplicas.of(cluster).volumes() > 0));
+        .or(() ->
+            Optional.of(
+                    "the disks hold volumes without a record, which may need snapshots or"
+                        + " backups")
+                .filter(_ -> UnrecordedReplicas.of(cluster).volumes() > 0));
   }
 
   private void addReader(VolumeRecord volume) {
@@ -66,11 +65,10 @@ public final class DeletionGate {
     volume
         .source()
         .filter(ContentSource::needed)
-        .ifPresent(
-            it ->
-                readers.put(
-                    it.direct() ? it.volume().value() : SnapshotIds.of(it.volume(), it.snapshot()),
-                    new Hold(Hold.Kind.CLONE, name)));
+        .ifPresent(it ->
+            readers.put(
+                it.direct() ? it.volume().value() : SnapshotIds.of(it.volume(), it.snapshot()),
+                new Hold(Hold.Kind.CLONE, name)));
     Stream.concat(
             Stream.of(volume.membership().rollback()),
             Rewind.unfinished(volume).map(Rewind::snapshot).stream())
@@ -79,12 +77,11 @@ public final class DeletionGate {
             it -> readers.put(SnapshotIds.of(volume.id(), it), new Hold(Hold.Kind.ROLLBACK, name)));
     RestoreChanges.active(volume)
         .filter(_ -> !volume.deleted())
-        .ifPresent(
-            restore -> {
-              Hold hold = new Hold(restore.follows() ? Hold.Kind.STANDBY : Hold.Kind.RESTORE, name);
-              restore.applying().ifPresent(it -> readers.put(it.backup(), hold));
-              restore.applied().ifPresent(it -> readers.put(it.backup(), hold));
-            });
+        .ifPresent(restore -> {
+          Hold hold = new Hold(restore.follows() ? Hold.Kind.STANDBY : Hold.Kind.RESTORE, name);
+          restore.applying().ifPresent(it -> readers.put(it.backup(), hold));
+          restore.applied().ifPresent(it -> readers.put(it.backup(), hold));
+        });
   }
 
   public boolean isOpen() {

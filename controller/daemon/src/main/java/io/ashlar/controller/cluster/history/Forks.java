@@ -42,10 +42,9 @@ public record Forks(Histories histories) {
   public List<Rival> rivalsOfMember(VolumeRecord volume, String target) {
     Divergence divergence = divergence(histories.withNamesakes(volume), volume);
     return divergence.rivals().stream()
-        .filter(
-            rival ->
-                divergence.sharesRole(rival.branch())
-                    || rival.branch().backups().anyMatch(it -> it.isIn(target)))
+        .filter(rival ->
+            divergence.sharesRole(rival.branch())
+                || rival.branch().backups().anyMatch(it -> it.isIn(target)))
         .toList();
   }
 
@@ -99,12 +98,10 @@ public record Forks(Histories histories) {
     }
     return histories.ofClaim(Histories.claimOf(volume)).heads().stream()
         .filter(it -> it.record().isEmpty() && !lineage.get().knows(it.volume()))
-        .filter(
-            it ->
-                it.points().stream()
-                    .anyMatch(
-                        point ->
-                            point.backup().filter(backup -> backup.isIn(target.get())).isPresent()))
+        .filter(it ->
+            it.points().stream()
+                .anyMatch(point ->
+                    point.backup().filter(backup -> backup.isIn(target.get())).isPresent()))
         .toList();
   }
 

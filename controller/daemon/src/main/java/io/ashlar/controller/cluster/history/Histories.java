@@ -135,10 +135,9 @@ public record Histories(Cluster cluster, Backups backups) {
     Set<String> seen = new HashSet<>();
     Map<String, List<Versioned<BackupRecord>>> byVolume =
         stored.stream()
-            .filter(
-                it ->
-                    it.value().phase() == BackupRecord.Phase.READY
-                        || it.value().phase() == BackupRecord.Phase.RUNNING)
+            .filter(it ->
+                it.value().phase() == BackupRecord.Phase.READY
+                    || it.value().phase() == BackupRecord.Phase.RUNNING)
             .filter(it -> seen.add(it.value().id()))
             .collect(Collectors.groupingBy(it -> it.value().volumeId()));
     Map<String, Branch> branches = new TreeMap<>();
@@ -155,10 +154,8 @@ public record Histories(Cluster cluster, Backups backups) {
     for (Branch source : List.copyOf(branches.values())) {
       HistoryNotes.promotions(source.notes()).stream()
           .filter(it -> !it.cluster().equals(clusterId))
-          .forEach(
-              it ->
-                  branches.putIfAbsent(
-                      it.volume(), Branch.noted(source, it.cluster(), it.volume())));
+          .forEach(it ->
+              branches.putIfAbsent(it.volume(), Branch.noted(source, it.cluster(), it.volume())));
     }
     return new ClaimHistory(
         clusterId,
@@ -185,13 +182,11 @@ public record Histories(Cluster cluster, Backups backups) {
     Lineage lineage =
         record
             .map(it -> VolumeHistory.of(it).lineage().orElse(Lineage.root(clusterId)))
-            .or(
-                () ->
-                    points.reversed().stream()
-                        .flatMap(
-                            it ->
-                                it.backup().flatMap(backup -> backup.manifest().lineage()).stream())
-                        .findFirst())
+            .or(() ->
+                points.reversed().stream()
+                    .flatMap(
+                        it -> it.backup().flatMap(backup -> backup.manifest().lineage()).stream())
+                    .findFirst())
             .orElseGet(() -> Lineage.root(madeHere ? clusterId : ""));
     return new Branch(id, lineage, record, points);
   }

@@ -63,9 +63,8 @@ public record PendingNotes(
             .filter(it -> it.target().equals(target) && it.phase() == BackupRecord.Phase.READY)
             .toList();
     return notes
-        .filter(
-            note ->
-                !backups.isEmpty() && backups.stream().noneMatch(it -> it.notes().contains(note)))
+        .filter(note ->
+            !backups.isEmpty() && backups.stream().noneMatch(it -> it.notes().contains(note)))
         .map(it -> volume + "/" + it)
         .toList();
   }

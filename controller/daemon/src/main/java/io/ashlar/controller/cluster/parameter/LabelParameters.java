@@ -1,6 +1,7 @@
 package io.ashlar.controller.cluster.parameter;
 
 import io.ashlar.controller.state.RefusedException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -38,7 +39,7 @@ public final class LabelParameters {
       ParameterLocks.requireKeptInClass(ofClass, parameter);
       return parameter;
     } catch (RefusedException invalidOrLocked) {
-      return Map.of();
+      return new HashMap<>();
     }
   }
 }

@@ -67,17 +67,16 @@ public final class ParameterParser {
   private static VolumeParameter parameter(String what, String key) {
     VolumeParameter parameter =
         VolumeParameter.find(key)
-            .orElseThrow(
-                () ->
-                    Checks.invalid(
-                        "%s '%s' is not known; the nearest valid key is '%s'; known are, after %s"
-                            + " (or %s): %s",
-                        what,
-                        key,
-                        VolumeParameter.nearest(key).key(),
-                        PREFIX,
-                        ONDAT_PREFIX,
-                        names(Support.MUTABLE, Support.IMMUTABLE)));
+            .orElseThrow(() ->
+                Checks.invalid(
+                    "%s '%s' is not known; the nearest valid key is '%s'; known are, after %s"
+                        + " (or %s): %s",
+                    what,
+                    key,
+                    VolumeParameter.nearest(key).key(),
+                    PREFIX,
+                    ONDAT_PREFIX,
+                    names(Support.MUTABLE, Support.IMMUTABLE)));
     if (parameter.support() == Support.REFUSED) {
       throw Checks.invalid(
           "%s '%s' is not available yet: remove it. %s", what, key, parameter.description());
@@ -89,10 +88,9 @@ public final class ParameterParser {
     return parameter
         .type()
         .canonical(value)
-        .orElseThrow(
-            () ->
-                Checks.invalid(
-                    "'%s' is '%s': want %s", parameter.key(), value, parameter.type().expected()));
+        .orElseThrow(() ->
+            Checks.invalid(
+                "'%s' is '%s': want %s", parameter.key(), value, parameter.type().expected()));
   }
 
   /** Done before a claim is merged with its class, so that the claim wins with either key. */

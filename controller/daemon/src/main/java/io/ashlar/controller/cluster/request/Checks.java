@@ -39,10 +39,9 @@ public final class Checks {
     name.codePoints()
         .filter(Checks::isForbidden)
         .findFirst()
-        .ifPresent(
-            point -> {
-              throw invalid("name contains the control character U+%04X", point);
-            });
+        .ifPresent(point -> {
+          throw invalid("name contains the control character U+%04X", point);
+        });
   }
 
   private static boolean isForbidden(int point) {

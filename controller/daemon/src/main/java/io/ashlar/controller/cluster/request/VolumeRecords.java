@@ -80,12 +80,11 @@ public final class VolumeRecords {
   /** The record may be unverified. */
   public Optional<Versioned<VolumeRecord>> findByIdOrName(String idOrName) {
     return findUnverified(idOrName)
-        .or(
-            () ->
-                cluster
-                    .volumes()
-                    .get(VolumeKeys.ofName(idOrName))
-                    .filter(found -> found.value().spec().name().equals(idOrName)));
+        .or(() ->
+            cluster
+                .volumes()
+                .get(VolumeKeys.ofName(idOrName))
+                .filter(found -> found.value().spec().name().equals(idOrName)));
   }
 
   /** A volume that is created and not deleted. */

@@ -124,15 +124,13 @@ public record DataAccess(Optional<ClaimObjects> claims) {
   public void admitDisplacement(String namespace, String claim, List<VolumeRecord> trash) {
     long displacedBytes =
         trash.stream()
-            .filter(
-                it ->
-                    it.replacement()
-                        .filter(
-                            last ->
-                                last.displaces(it)
-                                    && last.failure().isEmpty()
-                                    && last.before().claim().namespace().equals(namespace))
-                        .isPresent())
+            .filter(it ->
+                it.replacement()
+                    .filter(last ->
+                        last.displaces(it)
+                            && last.failure().isEmpty()
+                            && last.before().claim().namespace().equals(namespace))
+                    .isPresent())
             .mapToLong(it -> it.spec().sizeBytes())
             .sum();
     if (displacedBytes > 0 && displacedBytes > quota(namespace, claim).orElse(Long.MAX_VALUE)) {

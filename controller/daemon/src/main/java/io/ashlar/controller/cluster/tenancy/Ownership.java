@@ -45,12 +45,11 @@ public final class Ownership {
   public Instant handOver(String namespace) {
     NamespaceIdentity present =
         identity(namespace)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        RefusedException.Kind.NOT_FOUND,
-                        "namespace %s does not exist: create it first",
-                        namespace));
+            .orElseThrow(() ->
+                new RefusedException(
+                    RefusedException.Kind.NOT_FOUND,
+                    "namespace %s does not exist: create it first",
+                    namespace));
     long now = cluster.platform().epochMillis();
     handOvers.add(namespace, new HandOvers.HandOver(present.uid(), now));
     return Instant.ofEpochMilli(now);

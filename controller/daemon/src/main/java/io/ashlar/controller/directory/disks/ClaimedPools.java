@@ -78,11 +78,10 @@ public final class ClaimedPools {
   public Optional<Backed> of(NodeId node) {
     return registry.of(node).disks().stream()
         .filter(disk -> !disk.claimVolume().isEmpty())
-        .flatMap(
-            disk ->
-                all().stream()
-                    .filter(it -> it.volume().equals(disk.claimVolume()) && !it.deleting())
-                    .map(it -> new Backed(it, disk)))
+        .flatMap(disk ->
+            all().stream()
+                .filter(it -> it.volume().equals(disk.claimVolume()) && !it.deleting())
+                .map(it -> new Backed(it, disk)))
         .findFirst();
   }
 

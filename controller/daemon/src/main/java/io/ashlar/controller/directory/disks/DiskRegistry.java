@@ -168,12 +168,8 @@ public final class DiskRegistry {
   private Optional<NodeId> adopterOf(NodeId node, long disk) {
     return owners(disk).stream()
         .filter(owner -> !of(owner).allClaimants().contains(node.value()))
-        .filter(
-            owner ->
-                of(owner)
-                    .disk(disk)
-                    .filter(it -> it.formerNodes().contains(node.value()))
-                    .isPresent())
+        .filter(owner ->
+            of(owner).disk(disk).filter(it -> it.formerNodes().contains(node.value())).isPresent())
         .findFirst();
   }
 
@@ -259,12 +255,11 @@ public final class DiskRegistry {
         && one.absent().equals(other.absent())
         && one.disks().size() == other.disks().size()
         && one.disks().stream()
-            .allMatch(
-                it ->
-                    other
-                        .disk(it.id())
-                        .filter(same -> same.claimVolume().equals(it.claimVolume()))
-                        .isPresent());
+            .allMatch(it ->
+                other
+                    .disk(it.id())
+                    .filter(same -> same.claimVolume().equals(it.claimVolume()))
+                    .isPresent());
   }
 
   /** Writes the node's last report into its record, unless that has a newer one. */

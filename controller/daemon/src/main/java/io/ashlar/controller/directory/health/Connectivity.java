@@ -206,23 +206,22 @@ public final class Connectivity {
           .get(from)
           .report
           .links
-          .forEach(
-              (to, reported) -> {
-                Reported peer = known.get(to);
-                if (peer == null || !peer.report.hasPool || to.equals(from)) {
-                  return;
-                }
-                // A reboot is no fault of the link. A link that flaps takes the heartbeats with it.
-                LinkQuality link =
-                    reported.since(
-                        Duration.ofNanos(now - peer.startedNanos).minus(SETTLE_TIME).toSeconds());
-                if (settled.contains(to) || link.isFlapping()) {
-                  own.put(to, link);
-                }
-                if (settled.contains(to) && link.isBroken()) {
-                  broken.computeIfAbsent(from, _ -> new TreeSet<>()).add(to);
-                }
-              });
+          .forEach((to, reported) -> {
+            Reported peer = known.get(to);
+            if (peer == null || !peer.report.hasPool || to.equals(from)) {
+              return;
+            }
+            // A reboot is no fault of the link. A link that flaps takes the heartbeats with it.
+            LinkQuality link =
+                reported.since(
+                    Duration.ofNanos(now - peer.startedNanos).minus(SETTLE_TIME).toSeconds());
+            if (settled.contains(to) || link.isFlapping()) {
+              own.put(to, link);
+            }
+            if (settled.contains(to) && link.isBroken()) {
+              broken.computeIfAbsent(from, _ -> new TreeSet<>()).add(to);
+            }
+          });
       links.put(from, own);
     }
     LinkGraph graph =

@@ -275,11 +275,10 @@ public final class HealthRules {
 
   private String describe(List<Member> members) {
     return members.stream()
-        .map(
-            member ->
-                nodes.isDeleted(member.node())
-                    ? "node " + member.node() + " was deleted"
-                    : inSync.get(member).describe(member.node()))
+        .map(member ->
+            nodes.isDeleted(member.node())
+                ? "node " + member.node() + " was deleted"
+                : inSync.get(member).describe(member.node()))
         .collect(Collectors.joining("; "));
   }
 

@@ -193,12 +193,11 @@ public final class Observations {
         .replicas()
         .forEach(it -> replicas.merge(it.volume(), List.of(it), Observations::merged));
     Map<VolumeId, List<Corruption>> corruption = new HashMap<>();
-    replicas.forEach(
-        (volume, all) -> {
-          if (all.stream().anyMatch(it -> it.corruption().count() > 0)) {
-            corruption.put(volume, all.stream().map(ObservedReplica::corruption).toList());
-          }
-        });
+    replicas.forEach((volume, all) -> {
+      if (all.stream().anyMatch(it -> it.corruption().count() > 0)) {
+        corruption.put(volume, all.stream().map(ObservedReplica::corruption).toList());
+      }
+    });
     Map<Long, Presence> defects = new HashMap<>();
     Set<VolumeId> unnamed = new HashSet<>(replicas.keySet());
     for (VolumeRecord record : records) {
@@ -291,10 +290,9 @@ public final class Observations {
       Culprit part = crash.culprit();
       if (part.kind() == Culprit.Kind.REPLICA
           && on(member.node().value()).stream()
-              .anyMatch(
-                  it ->
-                      it.incarnation() == member.incarnation()
-                          && it.volume().value().equals(part.id()))) {
+              .anyMatch(it ->
+                  it.incarnation() == member.incarnation()
+                      && it.volume().value().equals(part.id()))) {
         return true;
       }
     }
@@ -414,11 +412,8 @@ public final class Observations {
   public Optional<ObservedReplica> formerReplica(NodeId node, VolumeRecord volume) {
     return replicasOn(node, volume.id()).stream()
         .filter(_ -> volume.replicas().stream().noneMatch(it -> it.node().equals(node)))
-        .filter(
-            it ->
-                !it.incomplete()
-                    && it.mappedBytes() > 0
-                    && (!it.needsSource() || volume.needsSource()))
+        .filter(it ->
+            !it.incomplete() && it.mappedBytes() > 0 && (!it.needsSource() || volume.needsSource()))
         .max(Comparator.comparingInt(ObservedReplica::promisedEpoch));
   }
 }

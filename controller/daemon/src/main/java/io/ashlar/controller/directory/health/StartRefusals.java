@@ -87,11 +87,10 @@ public final class StartRefusals {
     // The machine has its name back. A clone of it would report its refusal again.
     byNode
         .values()
-        .removeIf(
-            it ->
-                it.refusal.source == Source.DAEMON
-                    && it.refusal.stateDirId == stateDirId
-                    && !it.refusal.node.equals(node));
+        .removeIf(it ->
+            it.refusal.source == Source.DAEMON
+                && it.refusal.stateDirId == stateDirId
+                && !it.refusal.node.equals(node));
     byNode.computeIfPresent(
         node,
         (_, old) -> {
@@ -120,11 +119,10 @@ public final class StartRefusals {
   public void expire(Predicate<NodeId> isDown) {
     byNode
         .values()
-        .removeIf(
-            it ->
-                it.refusal.source == Source.DAEMON
-                    ? !isDown.test(it.refusal.node) && isOlder(it.lastNanos, RETRY_MAX)
-                    : isOlder(it.lastNanos, REGISTRATION_GAP_MAX));
+        .removeIf(it ->
+            it.refusal.source == Source.DAEMON
+                ? !isDown.test(it.refusal.node) && isOlder(it.lastNanos, RETRY_MAX)
+                : isOlder(it.lastNanos, REGISTRATION_GAP_MAX));
   }
 
   public void forget(NodeId node) {

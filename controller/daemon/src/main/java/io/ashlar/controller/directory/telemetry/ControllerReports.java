@@ -72,10 +72,9 @@ public final class ControllerReports extends ControllerReportsGrpc.ControllerRep
             .setTrustGeneration(trustGeneration.getAsLong());
     problems.get().entrySet().stream()
         .limit(PROBLEMS_MAX)
-        .forEach(
-            it ->
-                report.putProblems(
-                    it.getKey(), Ascii.truncate(it.getValue(), PROBLEM_LENGTH_MAX, "...")));
+        .forEach(it ->
+            report.putProblems(
+                it.getKey(), Ascii.truncate(it.getValue(), PROBLEM_LENGTH_MAX, "...")));
     observer.onNext(report.build());
     observer.onCompleted();
   }
@@ -110,12 +109,11 @@ public final class ControllerReports extends ControllerReportsGrpc.ControllerRep
 
   private Stream<ControllerReport> fromPeers() {
     List<String> current = peers.get();
-    channels.forEach(
-        (address, channel) -> {
-          if (!current.contains(address) && channels.remove(address, channel)) {
-            channel.shutdownNow();
-          }
-        });
+    channels.forEach((address, channel) -> {
+      if (!current.contains(address) && channels.remove(address, channel)) {
+        channel.shutdownNow();
+      }
+    });
     return reports.get(current).values().stream();
   }
 

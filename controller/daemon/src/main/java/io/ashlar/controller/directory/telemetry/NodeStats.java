@@ -113,12 +113,11 @@ public final class NodeStats {
       Map<String, FileSystemFigures> reply =
           channels
               .to(node)
-              .map(
-                  channel ->
-                      FileSystemStatsGrpc.newBlockingStub(channel)
-                          .withDeadlineAfter(timeout)
-                          .measure(request)
-                          .getFileSystemsMap())
+              .map(channel ->
+                  FileSystemStatsGrpc.newBlockingStub(channel)
+                      .withDeadlineAfter(timeout)
+                      .measure(request)
+                      .getFileSystemsMap())
               .orElse(Map.of());
       for (VolumeId volume : volumes) {
         FileSystemFigures it = reply.get(volume.value());
@@ -146,11 +145,10 @@ public final class NodeStats {
     try {
       return channels
           .to(node)
-          .map(
-              channel ->
-                  NodeStatsGrpc.newBlockingStub(channel)
-                      .withDeadlineAfter(OnDemand.TIMEOUT)
-                      .get(NodeStatsRequest.getDefaultInstance()));
+          .map(channel ->
+              NodeStatsGrpc.newBlockingStub(channel)
+                  .withDeadlineAfter(OnDemand.TIMEOUT)
+                  .get(NodeStatsRequest.getDefaultInstance()));
     } catch (StatusRuntimeException failed) {
       log.debug("no statistics node={} error={}", node, failed.getMessage());
       return Optional.empty();

@@ -26,10 +26,9 @@ final class OnDemand<K, V> {
         CacheBuilder.newBuilder()
             .expireAfterWrite(Duration.ofSeconds(1))
             .build(
-                CacheLoader.from(
-                    peer ->
-                        CompletableFuture.supplyAsync(
-                            () -> query.apply(peer), Thread::startVirtualThread)));
+                CacheLoader.from(peer ->
+                    CompletableFuture.supplyAsync(
+                        () -> query.apply(peer), Thread::startVirtualThread)));
   }
 
   /** Omits the peers that did not respond. */

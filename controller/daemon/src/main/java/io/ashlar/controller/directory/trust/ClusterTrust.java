@@ -131,12 +131,11 @@ public final class ClusterTrust {
       published =
           starts.entrySet().stream()
               .sorted(Map.Entry.comparingByValue())
-              .map(
-                  it ->
-                      Revocation.newBuilder()
-                          .setName(it.getKey())
-                          .setNotBeforeSeconds(it.getValue().getEpochSecond())
-                          .build())
+              .map(it ->
+                  Revocation.newBuilder()
+                      .setName(it.getKey())
+                      .setNotBeforeSeconds(it.getValue().getEpochSecond())
+                      .build())
               .toList();
     } else if (stored.latest() == revocations.latest()) {
       revocations = stored; // a node may have rejoined

@@ -34,11 +34,10 @@ record JoinToken(String node, long expires, long stamp) {
     JoinToken claimed =
         new JoinToken(parts.group(1), number(parts.group(2)), number(parts.group(3)));
     return Optional.of(claimed)
-        .filter(
-            it ->
-                MessageDigest.isEqual(
-                    it.signedWith(secret).getBytes(StandardCharsets.UTF_8),
-                    text.getBytes(StandardCharsets.UTF_8)));
+        .filter(it ->
+            MessageDigest.isEqual(
+                it.signedWith(secret).getBytes(StandardCharsets.UTF_8),
+                text.getBytes(StandardCharsets.UTF_8)));
   }
 
   private static long number(String digits) {

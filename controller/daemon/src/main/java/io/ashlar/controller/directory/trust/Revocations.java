@@ -63,11 +63,10 @@ public record Revocations(@StoredAs(value = "nodes", omitEmpty = true) List<Entr
   Revocations withRejoined(String node, long issued) {
     return new Revocations(
         nodes.stream()
-            .map(
-                it ->
-                    it.node().equals(node) && issued > it.certificates()
-                        ? new Entry(node, it.certificates(), it.tokens(), Optional.of(true))
-                        : it)
+            .map(it ->
+                it.node().equals(node) && issued > it.certificates()
+                    ? new Entry(node, it.certificates(), it.tokens(), Optional.of(true))
+                    : it)
             .toList());
   }
 

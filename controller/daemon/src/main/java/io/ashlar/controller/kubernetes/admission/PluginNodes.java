@@ -41,9 +41,8 @@ public record PluginNodes(List<String> selector) {
 
   public boolean matches(Map<String, String> labels) {
     return requirements().stream()
-        .allMatch(
-            it ->
-                labels.containsKey(it.key())
-                    && (it.values().isEmpty() || it.values().contains(labels.get(it.key()))));
+        .allMatch(it ->
+            labels.containsKey(it.key())
+                && (it.values().isEmpty() || it.values().contains(labels.get(it.key()))));
   }
 }

@@ -64,15 +64,14 @@ record BranchAction(NamespaceData data, OperationSpec.Branch spec) implements Ac
   public Optional<Progress> observe(Receipt receipt) {
     boolean complete =
         receipt.plan().volumes().stream()
-            .allMatch(
-                source ->
-                    data.find(source)
-                        .flatMap(this::counterpart)
-                        .flatMap(it -> data.find(it.value()))
-                        .filter(BranchService::isBranch)
-                        .flatMap(VolumeRecord::source)
-                        .filter(it -> it.volume().value().equals(source))
-                        .isPresent());
+            .allMatch(source ->
+                data.find(source)
+                    .flatMap(this::counterpart)
+                    .flatMap(it -> data.find(it.value()))
+                    .filter(BranchService::isBranch)
+                    .flatMap(VolumeRecord::source)
+                    .filter(it -> it.volume().value().equals(source))
+                    .isPresent());
     return Optional.of(Progress.of(State.SUCCEEDED, "")).filter(_ -> complete);
   }
 

@@ -86,13 +86,12 @@ record NamespaceData(String namespace, BackupContext backups, Claims bindings) {
     }
     return claims()
         .volumeOf(namespace, claim)
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    Kind.NOT_FOUND,
-                    "claim %s/%s does not exist or has no Ashlar volume",
-                    namespace,
-                    claim));
+        .orElseThrow(() ->
+            new RefusedException(
+                Kind.NOT_FOUND,
+                "claim %s/%s does not exist or has no Ashlar volume",
+                namespace,
+                claim));
   }
 
   BackupRecord backup(String reference) {
@@ -109,9 +108,8 @@ record NamespaceData(String namespace, BackupContext backups, Claims bindings) {
     Ownership ownership = backups.ownership();
     List<String> matches =
         services().trash().list().stream()
-            .filter(
-                it ->
-                    namesOf(it).anyMatch(reference::equals) && ownership.ownsTrashed(it, namespace))
+            .filter(it ->
+                namesOf(it).anyMatch(reference::equals) && ownership.ownsTrashed(it, namespace))
             .map(it -> it.id().value())
             .toList();
     if (matches.size() > 1) {
@@ -126,10 +124,8 @@ record NamespaceData(String namespace, BackupContext backups, Claims bindings) {
   private Stream<String> namesOf(VolumeRecord trashed) {
     return trashed.trash().flatMap(TrashEntry::claim).stream()
         .filter(it -> it.namespace().equals(namespace))
-        .flatMap(
-            it ->
-                Stream.of(
-                    trashed.id().value(), trashed.spec().name(), it.name(), it.qualifiedName()));
+        .flatMap(it ->
+            Stream.of(trashed.id().value(), trashed.spec().name(), it.name(), it.qualifiedName()));
   }
 
   /** Refuses while the record may be from a restored metadata store. */

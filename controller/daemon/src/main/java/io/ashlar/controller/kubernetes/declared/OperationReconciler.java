@@ -86,12 +86,11 @@ public final class OperationReconciler {
             .collect(Collectors.groupingBy(Declared::namespace, TreeMap::new, Collectors.toList()))
             .values()
             .stream()
-            .<Supplier<Boolean>>map(
-                own ->
-                    () -> {
-                      own.forEach(this::advance);
-                      return true;
-                    })
+            .<Supplier<Boolean>>map(own ->
+                () -> {
+                  own.forEach(this::advance);
+                  return true;
+                })
             .toList();
     if (!lanes.isEmpty()) {
       var _ = cluster.platform().concurrently(lanes, _ -> false);

@@ -92,13 +92,12 @@ final class OperationRunner {
       } catch (RefusedException later) {
         return Optional.of(Progress.of(State.PENDING, later.getMessage()));
       }
-      receipt.ifPresent(
-          it ->
-              log.info(
-                  "operation accepted resource={} receipt={} plan={}",
-                  resource.qualifiedName(),
-                  key,
-                  it.value().plan()));
+      receipt.ifPresent(it ->
+          log.info(
+              "operation accepted resource={} receipt={} plan={}",
+              resource.qualifiedName(),
+              key,
+              it.value().plan()));
     }
     return receipt
         .flatMap(it -> receipts.advance(it, advance(key, it.value(), action)))
@@ -179,10 +178,9 @@ final class OperationRunner {
       if (now == plan.lastMillis()
           || plan.parts().stream().anyMatch(it -> now == it.lastMillis())
           || others.stream()
-              .anyMatch(
-                  it ->
-                      it.acceptedMillis() == now
-                          && !Collections.disjoint(it.plan().volumes(), plan.volumes()))) {
+              .anyMatch(it ->
+                  it.acceptedMillis() == now
+                      && !Collections.disjoint(it.plan().volumes(), plan.volumes()))) {
         throw new RefusedException(Kind.IN_PROGRESS, "another operation is starting");
       }
       return new Receipt(requested, now, plan, Progress.of(State.PENDING, "starting"));
@@ -202,11 +200,10 @@ final class OperationRunner {
     try {
       return action
           .observe(receipt)
-          .orElseGet(
-              () ->
-                  receipt.state() == State.PENDING
-                      ? attempt(key, receipt, action)
-                      : Action.untraceable("operation"));
+          .orElseGet(() ->
+              receipt.state() == State.PENDING
+                  ? attempt(key, receipt, action)
+                  : Action.untraceable("operation"));
     } catch (RefusedException unreadable) {
       Progress last = receipt.progress();
       return new Progress(last.state(), unreadable.getMessage(), last.operation(), last.undo());
@@ -235,11 +232,10 @@ final class OperationRunner {
       // Another controller's attempt may have succeeded.
       return action
           .observe(receipt)
-          .orElseGet(
-              () ->
-                  Progress.of(
-                      Movers.isTransient(refused) ? State.PENDING : State.FAILED,
-                      refused.getMessage()));
+          .orElseGet(() ->
+              Progress.of(
+                  Movers.isTransient(refused) ? State.PENDING : State.FAILED,
+                  refused.getMessage()));
     }
   }
 

@@ -64,10 +64,9 @@ public record SchedulePolicySpec(
 
   boolean covers(String namespace) {
     return namespaces.stream()
-        .anyMatch(
-            it ->
-                it.endsWith("*")
-                    ? namespace.startsWith(it.substring(0, it.length() - 1))
-                    : namespace.equals(it));
+        .anyMatch(it ->
+            it.endsWith("*")
+                ? namespace.startsWith(it.substring(0, it.length() - 1))
+                : namespace.equals(it));
   }
 }

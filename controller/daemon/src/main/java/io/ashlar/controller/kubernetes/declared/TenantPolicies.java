@@ -16,11 +16,10 @@ public record TenantPolicies(DeclaredResources resources) {
     List<Declared<SchedulePolicySpec, Void>> policies =
         resources
             .list(SchedulePolicySpec.KIND)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        RefusedException.Kind.UNREACHABLE,
-                        "the controller cannot list the AshlarSchedulePolicies"));
+            .orElseThrow(() ->
+                new RefusedException(
+                    RefusedException.Kind.UNREACHABLE,
+                    "the controller cannot list the AshlarSchedulePolicies"));
     return limits(policies.stream().map(Declared::spec).toList(), namespace);
   }
 

@@ -92,14 +92,13 @@ final class EmbeddedFeed implements AutoCloseable {
   }
 
   private void tell(Runnable what) {
-    teller.execute(
-        () -> {
-          try {
-            what.run();
-          } catch (RuntimeException failed) {
-            log.error("watcher failed", failed);
-          }
-        });
+    teller.execute(() -> {
+      try {
+        what.run();
+      } catch (RuntimeException failed) {
+        log.error("watcher failed", failed);
+      }
+    });
   }
 
   @Override

@@ -62,52 +62,48 @@ public final class EmbeddedStore implements ClusterStore {
 
   @Override
   public Listing list(Collection collection) {
-    return run(
-        () -> {
-          List<Entry> entries = new ArrayList<>();
-          try (PreparedStatement select =
-              connection.prepareStatement(
-                  "SELECT key, value, revision FROM record WHERE collection = ? ORDER BY key")) {
-            select.setString(1, collection.name());
-            try (ResultSet rows = select.executeQuery()) {
-              while (rows.next()) {
-                entries.add(new Entry(rows.getString(1), rows.getString(2), rows.getLong(3)));
-              }
-            }
+    return run(() -> {
+      List<Entry> entries = new ArrayList<>();
+      try (PreparedStatement select =
+          connection.prepareStatement(
+              "SELECT key, value, revision FROM record WHERE collection = ? ORDER BY key")) {
+        select.setString(1, collection.name());
+        try (ResultSet rows = select.executeQuery()) {
+          while (rows.next()) {
+            entries.add(new Entry(rows.getString(1), rows.getString(2), rows.getLong(3)));
           }
-          return new Listing(List.copyOf(entries), Schema.revision(connection));
-        });
+        }
+      }
+      return new Listing(List.copyOf(entries), Schema.revision(connection));
+    });
   }
 
   @Override
   public OptionalLong create(Collection collection, String key, String value) {
-    return run(
-        () ->
-            read(collection, key).isPresent()
-                ? OptionalLong.empty()
-                : OptionalLong.of(write(collection, key, Optional.of(value))));
+    return run(() ->
+        read(collection, key).isPresent()
+            ? OptionalLong.empty()
+            : OptionalLong.of(write(collection, key, Optional.of(value))));
   }
 
   @Override
   public OptionalLong compareAndSet(
       Collection collection, String key, long expectedRevision, String value) {
-    return run(
-        () ->
-            isAt(collection, key, expectedRevision)
-                ? OptionalLong.of(write(collection, key, Optional.of(value)))
-                : OptionalLong.empty());
+    return run(() ->
+        isAt(collection, key, expectedRevision)
+            ? OptionalLong.of(write(collection, key, Optional.of(value)))
+            : OptionalLong.empty());
   }
 
   @Override
   public boolean delete(Collection collection, String key, long expectedRevision) {
-    return run(
-        () -> {
-          boolean found = isAt(collection, key, expectedRevision);
-          if (found) {
-            write(collection, key, Optional.empty());
-          }
-          return found;
-        });
+    return run(() -> {
+      boolean found = isAt(collection, key, expectedRevision);
+      if (found) {
+        write(collection, key, Optional.empty());
+      }
+      return found;
+    });
   }
 
   @Override

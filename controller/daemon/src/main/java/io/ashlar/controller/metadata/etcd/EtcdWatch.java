@@ -51,11 +51,10 @@ final class EtcdWatch implements Subscription {
   }
 
   EtcdWatch start(long fromRevision) {
-    thread.run(
-        () -> {
-          toldRevision = fromRevision;
-          open();
-        });
+    thread.run(() -> {
+      toldRevision = fromRevision;
+      open();
+    });
     return this;
   }
 

@@ -18,10 +18,9 @@ public final class KeyDependents {
         .filter(it -> key.apply(it.value()).filter(WrappedKey::needsClusterKey).isPresent())
         .map(it -> name.apply(it) + " needs it")
         .findFirst()
-        .or(
-            () ->
-                records.unreadable().stream()
-                    .map(it -> "the unreadable record " + it.name() + " may need it")
-                    .findFirst());
+        .or(() ->
+            records.unreadable().stream()
+                .map(it -> "the unreadable record " + it.name() + " may need it")
+                .findFirst());
   }
 }

@@ -77,12 +77,9 @@ public final class FeatureNegotiation {
     List<String> obstacles = new ArrayList<>(nodeObstacles(nodes.cached().all(), next));
     present.stream()
         .filter(controller -> voted.acceptedBy(controller.key(), controller.revision()) < next)
-        .forEach(
-            controller ->
-                obstacles.add(
-                    "controller "
-                        + controller.key()
-                        + " runs an older release or holds the level"));
+        .forEach(controller ->
+            obstacles.add(
+                "controller " + controller.key() + " runs an older release or holds the level"));
     lowestNodeLevel().ifPresent(soak::nodesSupport);
     if (obstacles.isEmpty()) {
       soak.startIfStopped();
@@ -129,6 +126,6 @@ public final class FeatureNegotiation {
         obstacles.add("node " + node.key() + " runs an older release");
       }
     }
-    return obstacles;
+    return List.copyOf(obstacles);
   }
 }

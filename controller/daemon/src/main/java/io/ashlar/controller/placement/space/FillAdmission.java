@@ -66,11 +66,10 @@ public final class FillAdmission {
    */
   public void requireRestore(VolumeRecord volume) {
     Optional<String> shortage =
-        admission.exclusively(
-            ledger -> {
-              long bytes = sized(volume).map(Sized::remainingBytes).orElse(0L);
-              return shortage(ledger, volume, ledger.policy()::marginBytes, _ -> bytes);
-            });
+        admission.exclusively(ledger -> {
+          long bytes = sized(volume).map(Sized::remainingBytes).orElse(0L);
+          return shortage(ledger, volume, ledger.policy()::marginBytes, _ -> bytes);
+        });
     if (shortage.isPresent()) {
       throw new RefusedException(RefusedException.Kind.EXHAUSTED, "%s", shortage.get());
     }
@@ -86,28 +85,24 @@ public final class FillAdmission {
   public Optional<String> continueRestore(VolumeRecord volume, long doneBytes, long totalBytes) {
     boolean known = totalBytes > 0 && volume.spec().compression() == Compression.NONE;
     long remaining = known ? Math.max(0, totalBytes - doneBytes) : 0;
-    return admission.exclusively(
-        ledger -> {
-          SpacePolicy policy = ledger.policy();
-          boolean admitted =
-              sized(volume).filter(it -> it.running() && it.totalBytes() == totalBytes).isPresent();
-          Optional<String> shortage =
-              shortage(
-                  ledger,
-                  volume,
-                  admitted ? policy::floorBytes : policy::marginBytes,
-                  _ -> remaining);
-          restores
-              .keySet()
-              .removeIf(id -> ledger.volume(id).map(FillAdmission::backup).orElse("").isEmpty());
-          if (known) {
-            restores.put(
-                volume.id(), new Sized(backup(volume), totalBytes, remaining, shortage.isEmpty()));
-          } else {
-            restores.remove(volume.id());
-          }
-          return shortage;
-        });
+    return admission.exclusively(ledger -> {
+      SpacePolicy policy = ledger.policy();
+      boolean admitted =
+          sized(volume).filter(it -> it.running() && it.totalBytes() == totalBytes).isPresent();
+      Optional<String> shortage =
+          shortage(
+              ledger, volume, admitted ? policy::floorBytes : policy::marginBytes, _ -> remaining);
+      restores
+          .keySet()
+          .removeIf(id -> ledger.volume(id).map(FillAdmission::backup).orElse("").isEmpty());
+      if (known) {
+        restores.put(
+            volume.id(), new Sized(backup(volume), totalBytes, remaining, shortage.isEmpty()));
+      } else {
+        restores.remove(volume.id());
+      }
+      return shortage;
+    });
   }
 
   private Optional<Sized> sized(VolumeRecord volume) {
@@ -129,33 +124,27 @@ public final class FillAdmission {
    * @return why it does not fit; empty if it may be written
    */
   public Optional<String> admitChunk(VolumeRecord volume, long bytes) {
-    return admission.exclusively(
-        ledger -> {
-          Optional<String> shortage =
-              shortage(
-                  ledger,
-                  volume,
-                  ledger.policy()::marginBytes,
-                  it -> unreported(it).bytes() + bytes);
-          if (shortage.isEmpty()) {
-            for (Account account : accounts(ledger, volume)) {
-              Unreported before = unreported(account);
-              unreported.put(
-                  account.id(),
-                  new Unreported(before.pool(), before.bytes() + bytes, before.sinceNanos()));
-            }
-          }
-          return shortage;
-        });
+    return admission.exclusively(ledger -> {
+      Optional<String> shortage =
+          shortage(
+              ledger, volume, ledger.policy()::marginBytes, it -> unreported(it).bytes() + bytes);
+      if (shortage.isEmpty()) {
+        for (Account account : accounts(ledger, volume)) {
+          Unreported before = unreported(account);
+          unreported.put(
+              account.id(),
+              new Unreported(before.pool(), before.bytes() + bytes, before.sinceNanos()));
+        }
+      }
+      return shortage;
+    });
   }
 
   private Unreported unreported(Account account) {
     long now = clock.nanos();
     return Optional.ofNullable(unreported.get(account.id()))
-        .filter(
-            it ->
-                it.pool().equals(account.pool())
-                    && now - it.sinceNanos() < REPORT_DELAY_MAX.toNanos())
+        .filter(it ->
+            it.pool().equals(account.pool()) && now - it.sinceNanos() < REPORT_DELAY_MAX.toNanos())
         .orElseGet(() -> new Unreported(account.pool(), 0, now));
   }
 

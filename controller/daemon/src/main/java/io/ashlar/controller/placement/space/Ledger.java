@@ -85,12 +85,11 @@ public final class Ledger {
       Map<VolumeId, Optional<VolumeRecord>> changed,
       Function<NodeId, Optional<NodeStatus>> statuses) {
     Map<VolumeId, Optional<VolumeRecord>> all = new LinkedHashMap<>(changed);
-    sourcesOfClones.forEach(
-        (clone, source) -> {
-          if (changed.containsKey(source)) {
-            all.putIfAbsent(clone, volume(clone));
-          }
-        });
+    sourcesOfClones.forEach((clone, source) -> {
+      if (changed.containsKey(source)) {
+        all.putIfAbsent(clone, volume(clone));
+      }
+    });
     List<VolumeRecord> before = all.keySet().stream().flatMap(id -> remove(id).stream()).toList();
     List<VolumeRecord> after = all.values().stream().flatMap(Optional::stream).toList();
     after.forEach(this::store);
@@ -331,10 +330,9 @@ public final class Ledger {
   /** The nodes on which a new replica would be linked. */
   List<NodeId> linkSites(VolumeRecord volume) {
     return volume.source().flatMap(it -> volume(it.volume())).stream()
-        .flatMap(
-            source ->
-                source.membership().members().stream()
-                    .filter(it -> SourceLink.canUse(volume, source, it) && live(it).isPresent()))
+        .flatMap(source ->
+            source.membership().members().stream()
+                .filter(it -> SourceLink.canUse(volume, source, it) && live(it).isPresent()))
         .map(Member::node)
         .toList();
   }

@@ -137,11 +137,10 @@ public final class RebuildPlan {
       }
     }
     demands.sort(
-        Comparator.<Demand>comparingInt(
-                it ->
-                    SourceLink.isKept(it.volume())
-                        ? it.volume().source().orElseThrow().origins().size()
-                        : 0)
+        Comparator.<Demand>comparingInt(it ->
+                SourceLink.isKept(it.volume())
+                    ? it.volume().source().orElseThrow().origins().size()
+                    : 0)
             .thenComparingInt(Demand::rank)
             .thenComparingLong(Demand::bytes)
             .thenComparing(it -> it.volume().id().value()));

@@ -70,10 +70,9 @@ public record Siblings(CachedRecords<VolumeRecord> volumes) {
     preferred.add(local);
     return avoided.stream()
         .distinct()
-        .map(
-            nodes ->
-                new PlacementRequest(
-                    1, request.sizeBytes(), nodes, request.excluded(), preferred, request.rules()))
+        .map(nodes ->
+            new PlacementRequest(
+                1, request.sizeBytes(), nodes, request.excluded(), preferred, request.rules()))
         .toList();
   }
 

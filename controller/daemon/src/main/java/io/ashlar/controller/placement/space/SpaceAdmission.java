@@ -135,13 +135,12 @@ public final class SpaceAdmission {
     lock.lock();
     try {
       Optional<Placement.Chosen> chosen =
-          running.read(
-              books ->
-                  Redundancy.of(books.ledger, volume, Set.of()).inSync() > 0
-                          && place(books, volume, request, Map.of()).chosen().isEmpty()
-                      ? placeDespiteCordon(books, volume, request, cordoned).chosen().stream()
-                          .findFirst()
-                      : Optional.empty());
+          running.read(books ->
+              Redundancy.of(books.ledger, volume, Set.of()).inSync() > 0
+                      && place(books, volume, request, Map.of()).chosen().isEmpty()
+                  ? placeDespiteCordon(books, volume, request, cordoned).chosen().stream()
+                      .findFirst()
+                  : Optional.empty());
       chosen.ifPresent(claim);
       return chosen.isPresent();
     } finally {
@@ -176,15 +175,14 @@ public final class SpaceAdmission {
         ? wanted
         : Ledger.classesFor(volume, request.rules().diskClass()).stream()
             .skip(1)
-            .map(
-                other ->
-                    new PlacementRequest(
-                        request.copies(),
-                        request.sizeBytes(),
-                        request.holders(),
-                        request.excluded(),
-                        request.preferred(),
-                        request.rules().inClass(other)))
+            .map(other ->
+                new PlacementRequest(
+                    request.copies(),
+                    request.sizeBytes(),
+                    request.holders(),
+                    request.excluded(),
+                    request.preferred(),
+                    request.rules().inClass(other)))
             .map(planner)
             .filter(plan -> !plan.chosen().isEmpty())
             .findFirst()
@@ -209,11 +207,10 @@ public final class SpaceAdmission {
 
   /** Whether some pool may not take its copies. Never waits for an admission's write. */
   public boolean isAnyOverdrawn() {
-    return running.read(
-        books ->
-            books.ledger.accounts().stream()
-                .filter(it -> nodes.isHeard(it.node().id()))
-                .anyMatch(it -> !Overdraft.of(books.ledger, it, _ -> true).victims().isEmpty()));
+    return running.read(books ->
+        books.ledger.accounts().stream()
+            .filter(it -> nodes.isHeard(it.node().id()))
+            .anyMatch(it -> !Overdraft.of(books.ledger, it, _ -> true).victims().isEmpty()));
   }
 
   /**
@@ -286,13 +283,8 @@ public final class SpaceAdmission {
         .map(it -> ledger.projected(it.next(request), _ -> diskClass, Claim.Kind.COPY, reserved))
         .map(few -> place(ledger, volume, request, few))
         .filter(plan -> !plan.chosen().isEmpty())
-        .orElseGet(
-            () ->
-                place(
-                    ledger,
-                    volume,
-                    request,
-                    ledger.projected(diskClass, Claim.Kind.COPY, reserved)));
+        .orElseGet(() ->
+            place(ledger, volume, request, ledger.projected(diskClass, Claim.Kind.COPY, reserved)));
   }
 
   private Placement.Plan place(
@@ -333,23 +325,21 @@ public final class SpaceAdmission {
    * @param claim records that
    */
   public boolean admitFlattening(VolumeRecord volume, Member member, Runnable claim) {
-    return exclusively(
-        ledger -> {
-          boolean fits =
-              ledger.live(member).isPresent()
-                  && ledger
-                      .projected(
-                          List.of(member.node()), _ -> member.pool(), Claim.Kind.RESTORE, Map.of())
-                      .stream()
-                      .flatMap(node -> node.pool().stream())
-                      .anyMatch(
-                          pool ->
-                              placement.space().admitsCopy(pool, ledger.shared(volume).bytes()));
-          if (fits) {
-            claim.run();
-          }
-          return fits;
-        });
+    return exclusively(ledger -> {
+      boolean fits =
+          ledger.live(member).isPresent()
+              && ledger
+                  .projected(
+                      List.of(member.node()), _ -> member.pool(), Claim.Kind.RESTORE, Map.of())
+                  .stream()
+                  .flatMap(node -> node.pool().stream())
+                  .anyMatch(
+                      pool -> placement.space().admitsCopy(pool, ledger.shared(volume).bytes()));
+      if (fits) {
+        claim.run();
+      }
+      return fits;
+    });
   }
 
   /**
@@ -358,15 +348,13 @@ public final class SpaceAdmission {
    * @param claim records the move; false if it could not
    */
   public boolean admitMove(VolumeRecord volume, Placement.Chosen target, BooleanSupplier claim) {
-    return exclusively(
-        ledger ->
-            view.leftForMoves(target.pool()).stream()
-                    .filter(node -> node.id().equals(target.node()))
-                    .flatMap(node -> node.pool().stream())
-                    .anyMatch(
-                        pool ->
-                            placement.space().admitsCopy(pool, ledger.footprint(volume).bytes()))
-                && claim.getAsBoolean());
+    return exclusively(ledger ->
+        view.leftForMoves(target.pool()).stream()
+                .filter(node -> node.id().equals(target.node()))
+                .flatMap(node -> node.pool().stream())
+                .anyMatch(
+                    pool -> placement.space().admitsCopy(pool, ledger.footprint(volume).bytes()))
+            && claim.getAsBoolean());
   }
 
   /**

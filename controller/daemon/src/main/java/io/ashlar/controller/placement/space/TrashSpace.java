@@ -86,10 +86,9 @@ public final class TrashSpace {
     trim();
     long now = clock.nanos();
     return freedAtNanos.entrySet().stream()
-        .filter(
-            it ->
-                PoolId.of(it.getKey().member()).equals(pool)
-                    && now - it.getValue() <= reportDelay.toNanos())
+        .filter(it ->
+            PoolId.of(it.getKey().member()).equals(pool)
+                && now - it.getValue() <= reportDelay.toNanos())
         .mapToLong(it -> it.getKey().bytes())
         .sum();
   }

@@ -31,11 +31,10 @@ public record Condition(
     String time =
         (before == null ? List.<Condition>of() : before)
             .stream()
-                .filter(
-                    it ->
-                        type.equals(it.type)
-                            && status.equals(it.status)
-                            && it.lastTransitionTime != null)
+                .filter(it ->
+                    type.equals(it.type)
+                        && status.equals(it.status)
+                        && it.lastTransitionTime != null)
                 .map(Condition::lastTransitionTime)
                 .findFirst()
                 .orElseGet(() -> Instant.ofEpochSecond(nowMillis / 1000).toString());

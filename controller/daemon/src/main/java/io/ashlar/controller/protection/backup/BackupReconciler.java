@@ -182,11 +182,10 @@ public final class BackupReconciler {
     }
     if (catalog
         .ofVolume(backup.volumeId(), backup.target())
-        .anyMatch(
-            it ->
-                it.phase() == Phase.RUNNING
-                    && it.snapshot() < backup.snapshot()
-                    && !it.attempt().stuck())) {
+        .anyMatch(it ->
+            it.phase() == Phase.RUNNING
+                && it.snapshot() < backup.snapshot()
+                && !it.attempt().stuck())) {
       return backup; // to build on that one
     }
     Optional<VolumeRecord> volume =
@@ -219,13 +218,11 @@ public final class BackupReconciler {
         .volume(volume.id())
         .filter(it -> it.value().membership().attachment().isEmpty())
         .filter(it -> !it.value().snapshots().deletionUntold())
-        .ifPresent(
-            it ->
-                cluster
-                    .volumes()
-                    .swap(
-                        it,
-                        it.value().withSnapshots(it.value().snapshots().withDeletionUntold(true))));
+        .ifPresent(it ->
+            cluster
+                .volumes()
+                .swap(
+                    it, it.value().withSnapshots(it.value().snapshots().withDeletionUntold(true))));
   }
 
   private static boolean isMountDrill(BackupRecord backup) {
@@ -240,12 +237,9 @@ public final class BackupReconciler {
     return cluster.volumes().cached().values().stream()
         .filter(it -> !it.deleted())
         .flatMap(it -> RestoreChanges.active(it).stream())
-        .anyMatch(
-            it ->
-                !it.attempt().stuck()
-                    && it.applying()
-                        .map(Restore.Applying::backup)
-                        .equals(Optional.of(backup.id())));
+        .anyMatch(it ->
+            !it.attempt().stuck()
+                && it.applying().map(Restore.Applying::backup).equals(Optional.of(backup.id())));
   }
 
   private JobSpec.Builder job(BackupRecord backup) {

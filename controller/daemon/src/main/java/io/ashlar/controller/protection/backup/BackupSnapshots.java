@@ -127,10 +127,9 @@ public final class BackupSnapshots {
     return records
         .find(backup.volumeId())
         .map(Versioned::value)
-        .flatMap(
-            volume ->
-                SnapshotChanges.taken(volume, backup.snapshotName(), false)
-                    .map(it -> Manifests.point(volume, it)));
+        .flatMap(volume ->
+            SnapshotChanges.taken(volume, backup.snapshotName(), false)
+                .map(it -> Manifests.point(volume, it)));
   }
 
   public List<VolumeSnapshot> unneeded(VolumeRecord volume) {
@@ -146,15 +145,14 @@ public final class BackupSnapshots {
     List<BackupRecord> backups = catalog.ofVolume(volume.id().value());
     backups.stream()
         .filter(BackupRecord::unfinished)
-        .forEach(
-            backup -> {
-              needed.add(backup.snapshotName());
-              // Its parent may be deleted while it runs.
-              ours.reversed().stream()
-                  .filter(it -> it.number() < backup.snapshot())
-                  .findFirst()
-                  .ifPresent(it -> needed.add(originalName(volume, it)));
-            });
+        .forEach(backup -> {
+          needed.add(backup.snapshotName());
+          // Its parent may be deleted while it runs.
+          ours.reversed().stream()
+              .filter(it -> it.number() < backup.snapshot())
+              .findFirst()
+              .ifPresent(it -> needed.add(originalName(volume, it)));
+        });
     if (volume.visible()
         || (volume.trashed()
             && RestoreChanges.active(volume).flatMap(Restore::applying).isPresent())) {
@@ -165,11 +163,10 @@ public final class BackupSnapshots {
       backups.stream()
           .map(BackupRecord::target)
           .distinct()
-          .forEach(
-              target ->
-                  catalog
-                      .base(volume.id().value(), target)
-                      .ifPresent(it -> needed.add(it.snapshotName())));
+          .forEach(target ->
+              catalog
+                  .base(volume.id().value(), target)
+                  .ifPresent(it -> needed.add(it.snapshotName())));
     }
     return ours.stream().filter(it -> !needed.contains(originalName(volume, it))).toList();
   }

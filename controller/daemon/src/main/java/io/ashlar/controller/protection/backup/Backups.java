@@ -235,10 +235,9 @@ public final class Backups {
             .or(() -> records.get(key))
             .map(Versioned::value)
             .filter(it -> it.phase() != Phase.DELETING)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.IN_PROGRESS, "an earlier backup '%s' is being deleted", name));
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.IN_PROGRESS, "an earlier backup '%s' is being deleted", name));
     requireSame(backup, volume.id().value(), request.target());
     if (request.options().full()
         && !backup.options().full()
@@ -258,10 +257,8 @@ public final class Backups {
     return Optional.of(schedule)
         .filter(it -> !it.isEmpty())
         .flatMap(catalog.schedules.cached()::get)
-        .map(
-            it ->
-                Standby.intervalSeconds(
-                    it.value().spec().times(), cluster.platform().epochMillis()));
+        .map(it ->
+            Standby.intervalSeconds(it.value().spec().times(), cluster.platform().epochMillis()));
   }
 
   private String newId(String key) {
@@ -358,14 +355,13 @@ public final class Backups {
         list().stream()
             .filter(it -> among.test(it) && it.groupName().equals(name))
             .limit(MEMBERS_SHOWN)
-            .map(
-                it ->
-                    "%s of %s"
-                        .formatted(
-                            it.manifest().name(),
-                            Histories.claimOf(it).isEmpty()
-                                ? it.manifest().volume().name()
-                                : Histories.claimOf(it)))
+            .map(it ->
+                "%s of %s"
+                    .formatted(
+                        it.manifest().name(),
+                        Histories.claimOf(it).isEmpty()
+                            ? it.manifest().volume().name()
+                            : Histories.claimOf(it)))
             .toList();
     if (members.isEmpty()) {
       throw gone(name);

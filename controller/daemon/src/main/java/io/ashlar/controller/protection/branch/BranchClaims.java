@@ -48,12 +48,11 @@ public final class BranchClaims {
   private static Map<String, String> inherited(Map<String, String> metadata) {
     Map<String, String> kept = new TreeMap<>(metadata);
     kept.keySet()
-        .removeIf(
-            key ->
-                VolumeParameter.hasPrefix(key)
-                    || key.equals("app.kubernetes.io/instance")
-                    || key.contains("fluxcd.io/")
-                    || key.contains("argoproj.io/"));
+        .removeIf(key ->
+            VolumeParameter.hasPrefix(key)
+                || key.equals("app.kubernetes.io/instance")
+                || key.contains("fluxcd.io/")
+                || key.contains("argoproj.io/"));
     return kept;
   }
 }

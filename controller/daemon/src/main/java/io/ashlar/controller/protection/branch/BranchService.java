@@ -120,10 +120,9 @@ public final class BranchService {
         .canonical(text)
         .map(Durations::parse)
         .filter(Range.closed(LIFETIME_MIN, LIFETIME_MAX))
-        .orElseThrow(
-            () ->
-                Checks.invalid(
-                    "invalid expiry '%s': expected a time from 1m to 3650d, such as 12h", text));
+        .orElseThrow(() ->
+            Checks.invalid(
+                "invalid expiry '%s': expected a time from 1m to 3650d, such as 12h", text));
   }
 
   public Result create(Request request, Deadline deadline) {
@@ -234,10 +233,8 @@ public final class BranchService {
     }
     List<TakenSnapshot> earlier = ownSnapshots(parts);
     if (earlier.stream()
-        .anyMatch(
-            it ->
-                now().toEpochMilli() - it.snapshot().createdMillis()
-                    > SNAPSHOT_AGE_MAX.toMillis())) {
+        .anyMatch(it ->
+            now().toEpochMilli() - it.snapshot().createdMillis() > SNAPSHOT_AGE_MAX.toMillis())) {
       earlier.forEach(it -> snapshots.delete(it.id()));
     }
     return groups

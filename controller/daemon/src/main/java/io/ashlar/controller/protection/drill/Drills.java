@@ -87,9 +87,8 @@ public record Drills(Cluster cluster, BackupRecords catalog, Events events) {
   private List<BackupRecord> backups(String schedule, String target, String volumeId) {
     return catalog
         .ofVolume(volumeId, target)
-        .filter(
-            it ->
-                it.phase() == BackupRecord.Phase.READY && it.manifest().schedule().equals(schedule))
+        .filter(it ->
+            it.phase() == BackupRecord.Phase.READY && it.manifest().schedule().equals(schedule))
         .sorted(Comparator.comparingInt(BackupRecord::snapshot).reversed())
         .toList();
   }
@@ -97,17 +96,12 @@ public record Drills(Cluster cluster, BackupRecords catalog, Events events) {
   /** Whether retention has to spare the backup, for its own drill or for one in its group. */
   public boolean keeps(BackupRecord backup) {
     return catalog.groupOf(backup).stream()
-        .filter(
-            it ->
-                it.drill().isPresent()
-                    && cluster
-                        .cachedVolume(it.volumeId())
-                        .filter(VolumeRecord::visible)
-                        .isPresent())
-        .anyMatch(
-            it ->
-                DrillState.keptAmong(backups(it.manifest().schedule(), it.target(), it.volumeId()))
-                    .contains(it));
+        .filter(it ->
+            it.drill().isPresent()
+                && cluster.cachedVolume(it.volumeId()).filter(VolumeRecord::visible).isPresent())
+        .anyMatch(it ->
+            DrillState.keptAmong(backups(it.manifest().schedule(), it.target(), it.volumeId()))
+                .contains(it));
   }
 
   /** The Secret with the wrapping key of the backup's volume; empty if it needs none. */
@@ -157,28 +151,26 @@ public record Drills(Cluster cluster, BackupRecords catalog, Events events) {
     catalog
         .byId(backupId)
         .filter(it -> it.value().drilling())
-        .flatMap(
-            it ->
-                catalog.backups.swap(
-                    it,
-                    it.value()
-                        .withDrill(
-                            it.value()
-                                .drill()
-                                .orElseThrow()
-                                .ended(why, cluster.platform().epochMillis()))))
+        .flatMap(it ->
+            catalog.backups.swap(
+                it,
+                it.value()
+                    .withDrill(
+                        it.value()
+                            .drill()
+                            .orElseThrow()
+                            .ended(why, cluster.platform().epochMillis()))))
         .map(Versioned::value)
-        .ifPresent(
-            it ->
-                events.volume(
-                    new VolumeId(it.volumeId()),
-                    why.isEmpty()
-                        ? Events.normal(
-                            "DrillPassed", "Backup %s passed its drill", it.manifest().name())
-                        : Events.warning(
-                            "DrillFailed",
-                            "Backup %s failed its drill: %s",
-                            it.manifest().name(),
-                            why)));
+        .ifPresent(it ->
+            events.volume(
+                new VolumeId(it.volumeId()),
+                why.isEmpty()
+                    ? Events.normal(
+                        "DrillPassed", "Backup %s passed its drill", it.manifest().name())
+                    : Events.warning(
+                        "DrillFailed",
+                        "Backup %s failed its drill: %s",
+                        it.manifest().name(),
+                        why)));
   }
 }

@@ -228,12 +228,11 @@ public final class Hooks {
               .platform()
               .concurrently(
                   Multimaps.index(all, HookPod::namespace).asMap().values().stream()
-                      .<Supplier<Boolean>>map(
-                          own ->
-                              () -> {
-                                own.forEach(hook);
-                                return true;
-                              })
+                      .<Supplier<Boolean>>map(own ->
+                          () -> {
+                            own.forEach(hook);
+                            return true;
+                          })
                       .toList(),
                   _ -> false);
     }
@@ -294,10 +293,9 @@ public final class Hooks {
         failure = Optional.of("failed: " + failed.getMessage());
       }
       failure
-          .map(
-              it ->
-                  "the %s-snapshot hook of pod %s/%s %s"
-                      .formatted(which, pod.namespace(), pod.name(), it))
+          .map(it ->
+              "the %s-snapshot hook of pod %s/%s %s"
+                  .formatted(which, pod.namespace(), pod.name(), it))
           .ifPresent(text -> report(pod, "HookFailed", text));
     }
 

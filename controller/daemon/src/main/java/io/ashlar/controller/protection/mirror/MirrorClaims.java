@@ -58,13 +58,12 @@ public record MirrorClaims(
             .mapToObj(turn -> spec.standbyName(volumes.mirror(), member, turn))
             .filter(it -> isFree(it, volumes))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.WRONG_STATE,
-                        "volume %s exists here, and cannot follow the other cluster's: save what"
-                            + " you need of it, and delete it, also from the trash",
-                        member));
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.WRONG_STATE,
+                    "volume %s exists here, and cannot follow the other cluster's: save what"
+                        + " you need of it, and delete it, also from the trash",
+                    member));
     if (name.length() > NAME_CHARS_MAX) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -101,11 +100,10 @@ public record MirrorClaims(
   /** Refuses if {@link #bind} would, as far as that can be known. */
   void requireBindable(MirrorSpec spec, Member member, VolumeRecord volume) {
     missingClaim(spec, member, volume)
-        .ifPresent(
-            it ->
-                objects
-                    .orElseThrow()
-                    .requireBindable(it, volume.spec().name(), volume.spec().sizeBytes()));
+        .ifPresent(it ->
+            objects
+                .orElseThrow()
+                .requireBindable(it, volume.spec().name(), volume.spec().sizeBytes()));
   }
 
   /** Idempotent. */

@@ -102,16 +102,15 @@ public record MirrorFollower(
   private Group groupFor(SortedMap<String, BackupRecord> backups, MirrorVolumes volumes) {
     List<Member> members = new ArrayList<>();
     List<VolumeRecord> past = new ArrayList<>();
-    backups.forEach(
-        (name, backup) -> {
-          VolumeRecord standby =
-              standbyFor(name, backup, volumes)
-                  .orElseGet(() -> claims.createStandby(volumes, name, backup));
-          members.add(Member.of(name, standby, backup));
-          if (isPast(members.getLast(), standby)) {
-            past.add(standby);
-          }
-        });
+    backups.forEach((name, backup) -> {
+      VolumeRecord standby =
+          standbyFor(name, backup, volumes)
+              .orElseGet(() -> claims.createStandby(volumes, name, backup));
+      members.add(Member.of(name, standby, backup));
+      if (isPast(members.getLast(), standby)) {
+        past.add(standby);
+      }
+    });
     // The other members of the instant are demoted, and have not changed since their final backups.
     String id =
         Collections.max(backups.values(), Comparator.comparingLong(BackupRecord::createdMillis))

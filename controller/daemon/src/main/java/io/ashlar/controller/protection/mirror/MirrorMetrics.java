@@ -48,11 +48,10 @@ public final class MirrorMetrics {
       MultiGauge gauge, List<MirrorStatus> all, ToDoubleFunction<MirrorStatus> value) {
     gauge.register(
         all.stream()
-            .<Row<?>>map(
-                it ->
-                    Row.of(
-                        Tags.of("mirror", it.name(), "namespace", it.mirror().spec().namespace()),
-                        value.applyAsDouble(it)))
+            .<Row<?>>map(it ->
+                Row.of(
+                    Tags.of("mirror", it.name(), "namespace", it.mirror().spec().namespace()),
+                    value.applyAsDouble(it)))
             .toList(),
         true);
   }

@@ -95,10 +95,9 @@ final class MirrorRoster {
 
   private boolean hasBackupSince(String member, BackupRecord other) {
     return backups.get(member).stream()
-        .anyMatch(
-            it ->
-                it.manifest().group().equals(other.manifest().group())
-                    || it.createdMillis() >= other.createdMillis());
+        .anyMatch(it ->
+            it.manifest().group().equals(other.manifest().group())
+                || it.createdMillis() >= other.createdMillis());
   }
 
   private boolean seemsToHaveLeft(String member, BackupRecord run) {

@@ -249,14 +249,13 @@ final class MirrorSource {
   /** The members' backups at the instant of a group; none if it is not usable. */
   SortedMap<String, BackupRecord> group(String id) {
     SortedMap<String, BackupRecord> instant = new TreeMap<>();
-    backups.forEach(
-        (member, own) -> {
-          for (BackupRecord backup : own) {
-            if (backup.manifest().group().equals(id) && isCandidate(backup)) {
-              instant.putIfAbsent(member, backup);
-            }
-          }
-        });
+    backups.forEach((member, own) -> {
+      for (BackupRecord backup : own) {
+        if (backup.manifest().group().equals(id) && isCandidate(backup)) {
+          instant.putIfAbsent(member, backup);
+        }
+      }
+    });
     if (instant.isEmpty() || !MirrorRoster.isOfRun(instant.firstEntry().getValue())) {
       return instant;
     }

@@ -81,11 +81,10 @@ record MirrorVolumes(
   List<VolumeRecord> writable() {
     List<VolumeRecord> writable =
         all.stream()
-            .filter(
-                it ->
-                    RestoreChanges.unfinished(it)
-                        .filter(own -> own.follows() || own.demoted())
-                        .isEmpty())
+            .filter(it ->
+                RestoreChanges.unfinished(it)
+                    .filter(own -> own.follows() || own.demoted())
+                    .isEmpty())
             .toList();
     if (writable.isEmpty() || !spec.selectsClaims()) {
       return writable;

@@ -59,12 +59,11 @@ public final class ReplaceReconciler {
   public List<String> active() {
     stalePods
         .keySet()
-        .removeIf(
-            it ->
-                cluster
-                    .cachedVolume(it.displaced().value())
-                    .flatMap(Replacement::unfinished)
-                    .isEmpty());
+        .removeIf(it ->
+            cluster
+                .cachedVolume(it.displaced().value())
+                .flatMap(Replacement::unfinished)
+                .isEmpty());
     return cluster.volumes().cached().where(ACTIVE).stream().map(Versioned::key).toList();
   }
 

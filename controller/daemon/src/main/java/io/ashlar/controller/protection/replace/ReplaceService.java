@@ -52,13 +52,12 @@ public record ReplaceService(
         .orElseThrow(() -> Checks.invalid("there are no claims to replace without Kubernetes"))
         .volumeOf(claim.namespace(), claim.name())
         .map(it -> records.require(it.value()).value())
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    RefusedException.Kind.WRONG_STATE,
-                    "claim %s does not exist or has no Ashlar volume: delete it if it exists, and"
-                        + " restore without replacing",
-                    claim));
+        .orElseThrow(() ->
+            new RefusedException(
+                RefusedException.Kind.WRONG_STATE,
+                "claim %s does not exist or has no Ashlar volume: delete it if it exists, and"
+                    + " restore without replacing",
+                claim));
   }
 
   /** Refuses if a volume with this use and size cannot take the displaced one's place now. */
@@ -79,11 +78,10 @@ public record ReplaceService(
         claims
             .orElseThrow()
             .bindingOf(displaced)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        RefusedException.Kind.WRONG_STATE,
-                        "the claim is being deleted: delete its pods, and repeat the command"));
+            .orElseThrow(() ->
+                new RefusedException(
+                    RefusedException.Kind.WRONG_STATE,
+                    "the claim is being deleted: delete its pods, and repeat the command"));
     new DataAccess(claims)
         .admit(
             DataRoute.REPLACE,
@@ -172,11 +170,10 @@ public record ReplaceService(
 
   private static boolean joins(VolumeRecord displaced, VolumeRecord incoming) {
     return Replacement.unfinished(displaced)
-        .filter(
-            it ->
-                it.displaces(displaced)
-                    && it.incoming().equals(incoming.id())
-                    && it.failure().isEmpty())
+        .filter(it ->
+            it.displaces(displaced)
+                && it.incoming().equals(incoming.id())
+                && it.failure().isEmpty())
         .isPresent();
   }
 

@@ -107,12 +107,9 @@ public final class BackupRecords implements AutoCloseable {
   /** Names a target or backup that needs the cluster key. A consistent read. */
   public Optional<String> clusterKeyDependent() {
     return KeyDependents.first(targets, TargetRecord::key, it -> "backup target " + it.key())
-        .or(
-            () ->
-                KeyDependents.first(
-                    backups,
-                    it -> it.manifest().volume().key(),
-                    it -> "backup " + it.value().id()));
+        .or(() ->
+            KeyDependents.first(
+                backups, it -> it.manifest().volume().key(), it -> "backup " + it.value().id()));
   }
 
   private List<CachedRecords<?>> caches() {
@@ -140,9 +137,8 @@ public final class BackupRecords implements AutoCloseable {
 
   public void update(String id, UnaryOperator<BackupRecord> change) {
     byId(id)
-        .ifPresent(
-            found ->
-                backups.update(found.key(), now -> now.id().equals(id) ? change.apply(now) : now));
+        .ifPresent(found ->
+            backups.update(found.key(), now -> now.id().equals(id) ? change.apply(now) : now));
   }
 
   /** The backups with this index term, from the cache; none until it is loaded. */

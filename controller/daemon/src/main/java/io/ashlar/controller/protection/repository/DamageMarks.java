@@ -28,17 +28,15 @@ public record DamageMarks(BackupRecords catalog, Movers movers, Events events) {
    */
   void mark(String target, Map<String, String> reasons) {
     List<BackupRecord> marked = new ArrayList<>();
-    reasons.forEach(
-        (id, why) ->
-            catalog
-                .byId(id)
-                .filter(it -> it.value().good() && it.value().target().equals(target))
-                .ifPresent(
-                    found -> {
-                      catalog.update(id, now -> now.good() ? now.damagedBy(why) : now);
-                      var _ = movers.cancel(found.value().attempt()); // a verification
-                      marked.add(found.value().damagedBy(why));
-                    }));
+    reasons.forEach((id, why) ->
+        catalog
+            .byId(id)
+            .filter(it -> it.value().good() && it.value().target().equals(target))
+            .ifPresent(found -> {
+              catalog.update(id, now -> now.good() ? now.damagedBy(why) : now);
+              var _ = movers.cancel(found.value().attempt()); // a verification
+              marked.add(found.value().damagedBy(why));
+            }));
     marked.stream()
         .collect(Collectors.groupingBy(BackupRecord::volumeId, TreeMap::new, Collectors.toList()))
         .values()

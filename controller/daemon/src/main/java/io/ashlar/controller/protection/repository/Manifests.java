@@ -47,13 +47,11 @@ public final class Manifests {
     List<Manifest.Origin> origins = new ArrayList<>();
     volume
         .source()
-        .ifPresent(
-            source ->
-                source
-                    .origins()
-                    .forEach(
-                        it ->
-                            origins.add(new Manifest.Origin(it.volume().value(), it.lastEpoch()))));
+        .ifPresent(source ->
+            source
+                .origins()
+                .forEach(
+                    it -> origins.add(new Manifest.Origin(it.volume().value(), it.lastEpoch()))));
     origins.add(new Manifest.Origin(volume.id().value(), Integer.MAX_VALUE));
     // Placement is left out: it names nodes and zones that another cluster lacks.
     Map<String, String> parameters =

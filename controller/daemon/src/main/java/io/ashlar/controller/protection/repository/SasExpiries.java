@@ -32,13 +32,10 @@ public final class SasExpiries {
         targets.stream().filter(it -> it.value().spec().onAzure()).toList();
     readings.keySet().retainAll(onAzure.stream().map(Versioned::key).toList());
     return onAzure.stream()
-        .filter(
-            it -> {
-              Reading last = readings.get(it.key());
-              return last == null
-                  || !last.target.equals(it)
-                  || nanos - last.nanos > INTERVAL.toNanos();
-            })
+        .filter(it -> {
+          Reading last = readings.get(it.key());
+          return last == null || !last.target.equals(it) || nanos - last.nanos > INTERVAL.toNanos();
+        })
         .map(Versioned::key)
         .toList();
   }

@@ -42,12 +42,11 @@ public record TargetCredentials(
         target
             .key()
             .filter(_ -> target.initialized().equals(target.spec().location()))
-            .orElseThrow(
-                () ->
-                    target.pending()
-                        ? new RefusedException(Kind.IN_PROGRESS, "the target's key is being read")
-                        : new RefusedException(
-                            Kind.WRONG_STATE, "the target is unavailable: %s", target.message()));
+            .orElseThrow(() ->
+                target.pending()
+                    ? new RefusedException(Kind.IN_PROGRESS, "the target's key is being read")
+                    : new RefusedException(
+                        Kind.WRONG_STATE, "the target is unavailable: %s", target.message()));
     // A node supplies the wrapped key, and might supply a volume's. So it gets only a derived one.
     DataKey key = refusing(() -> keyring(target.spec()).unwrap(wrapped)).ofRepository();
     return access.toBuilder().setRepositoryKey(ByteString.copyFrom(key.secret())).build();
@@ -74,10 +73,8 @@ public record TargetCredentials(
     manifest
         .volume()
         .key()
-        .ifPresent(
-            it ->
-                point.setDataKey(
-                    ByteString.copyFrom(refusing(() -> unwrap(it, keySecret)).secret())));
+        .ifPresent(it ->
+            point.setDataKey(ByteString.copyFrom(refusing(() -> unwrap(it, keySecret)).secret())));
     return point.build();
   }
 

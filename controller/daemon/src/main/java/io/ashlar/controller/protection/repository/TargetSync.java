@@ -103,22 +103,21 @@ public final class TargetSync {
         .cached()
         .get(name)
         .filter(this::wanted)
-        .ifPresent(
-            stored -> {
-              int era = cluster.clock().age().era();
-              TargetRecord next = list(name, stored.value());
-              if (next.available()) {
-                catalog.listedEras.put(name, era);
-              }
-              listedNanos.put(name, cluster.platform().nanos());
-              if (!next.equals(stored.value()) && catalog.targets.swap(stored, next).isPresent()) {
-                log.info(
-                    "backup target listed target={} available={} message=\"{}\"",
-                    name,
-                    next.available(),
-                    next.message());
-              }
-            });
+        .ifPresent(stored -> {
+          int era = cluster.clock().age().era();
+          TargetRecord next = list(name, stored.value());
+          if (next.available()) {
+            catalog.listedEras.put(name, era);
+          }
+          listedNanos.put(name, cluster.platform().nanos());
+          if (!next.equals(stored.value()) && catalog.targets.swap(stored, next).isPresent()) {
+            log.info(
+                "backup target listed target={} available={} message=\"{}\"",
+                name,
+                next.available(),
+                next.message());
+          }
+        });
     return Step.DONE;
   }
 
@@ -246,14 +245,13 @@ public final class TargetSync {
     List<String> notes = refs.stream().flatMap(it -> it.getNotesList().stream()).toList();
     ready.stream()
         .max(Comparator.comparingInt(BackupRecord::snapshot))
-        .ifPresent(
-            it ->
-                change(
-                    it,
-                    now ->
-                        now.withListing(
-                            now.copies(),
-                            Stream.concat(now.notes().stream(), notes.stream()).toList())));
+        .ifPresent(it ->
+            change(
+                it,
+                now ->
+                    now.withListing(
+                        now.copies(),
+                        Stream.concat(now.notes().stream(), notes.stream()).toList())));
   }
 
   /** Whichever was listed first, a writable target owns the backup, so that it can be deleted. */

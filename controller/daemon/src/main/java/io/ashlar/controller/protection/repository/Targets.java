@@ -72,10 +72,9 @@ public final class Targets {
     spec.validate();
     records()
         .get(name)
-        .ifPresent(
-            old ->
-                catalog.targetChanges.requireUsable(
-                    name, old.value(), spec, movers, credentials, deadline.get()));
+        .ifPresent(old ->
+            catalog.targetChanges.requireUsable(
+                name, old.value(), spec, movers, credentials, deadline.get()));
     return records()
         .create(name, TargetRecord.of(spec))
         .or(() -> records().update(name, old -> old.toBeListed(spec)))

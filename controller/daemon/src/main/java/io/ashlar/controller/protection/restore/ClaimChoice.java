@@ -95,14 +95,12 @@ record ClaimChoice(
   /** The other targets may be lost, so this is always among the choices. Prefers this cluster's. */
   private Optional<RestorePoint> fallbackInTarget(List<Branch> branches) {
     return Stream.concat(branches.stream().filter(history::isOwn), branches.stream())
-        .flatMap(
-            branch ->
-                branch
-                    .newest(
-                        point ->
-                            point.backup().filter(it -> it.good() && isInTarget(it)).isPresent()
-                                && !branch.isDiscarded(point))
-                    .stream())
+        .flatMap(branch ->
+            branch
+                .newest(point ->
+                    point.backup().filter(it -> it.good() && isInTarget(it)).isPresent()
+                        && !branch.isDiscarded(point))
+                .stream())
         .findFirst();
   }
 
@@ -121,19 +119,14 @@ record ClaimChoice(
     return history
         .branch(id)
         .flatMap(this::readable)
-        .or(
-            () ->
-                history.branches().stream()
-                    .flatMap(
-                        it ->
-                            it
-                                .newest(point -> point.id().equals(id) && point.isReadable())
-                                .stream())
-                    .findFirst())
-        .orElseThrow(
-            () ->
-                undecided(
-                    "restore-point %s names none of its restore points, or several".formatted(id)));
+        .or(() ->
+            history.branches().stream()
+                .flatMap(
+                    it -> it.newest(point -> point.id().equals(id) && point.isReadable()).stream())
+                .findFirst())
+        .orElseThrow(() ->
+            undecided(
+                "restore-point %s names none of its restore points, or several".formatted(id)));
   }
 
   private Optional<RestorePoint> readable(Branch branch) {
@@ -156,24 +149,20 @@ record ClaimChoice(
             .at(
                 head,
                 ClaimHistory.NOW,
-                LASTING.and(
-                    it ->
-                        it.volume().equals(head.volume())
-                            && it.backup()
-                                .map(
-                                    backup ->
-                                        isUsable(backup) || hasLeftItsGroup(backup, _ -> true))
-                                .orElse(true)))
-            .orElseThrow(
-                () ->
-                    undecided(
-                        head.newest(LASTING)
-                            .flatMap(RestorePoint::backup)
-                            .filter(BackupRecord::damaged)
-                            .map(ClaimChoice::describeDamage)
-                            .orElse(
-                                "the backups of its last volume are damaged, belong to an"
-                                    + " incomplete group, or hold data that a rewind discarded")));
+                LASTING.and(it ->
+                    it.volume().equals(head.volume())
+                        && it.backup()
+                            .map(backup -> isUsable(backup) || hasLeftItsGroup(backup, _ -> true))
+                            .orElse(true)))
+            .orElseThrow(() ->
+                undecided(
+                    head.newest(LASTING)
+                        .flatMap(RestorePoint::backup)
+                        .filter(BackupRecord::damaged)
+                        .map(ClaimChoice::describeDamage)
+                        .orElse(
+                            "the backups of its last volume are damaged, belong to an"
+                                + " incomplete group, or hold data that a rewind discarded")));
     Optional<BackupRecord> lastBackup =
         head.newest(it -> it.backup().isPresent()).flatMap(RestorePoint::backup);
     if (point.kind() == RestorePoint.Kind.VOLUME) {
@@ -202,12 +191,9 @@ record ClaimChoice(
   Optional<BackupRecord> damagedAfter(RestorePoint point) {
     return history
         .branch(point.volume())
-        .flatMap(
-            it ->
-                history.at(
-                    it,
-                    ClaimHistory.NOW,
-                    LASTING.and(each -> each.volume().equals(point.volume()))))
+        .flatMap(it ->
+            history.at(
+                it, ClaimHistory.NOW, LASTING.and(each -> each.volume().equals(point.volume()))))
         .filter(it -> it.number() > point.number())
         .flatMap(RestorePoint::backup)
         .filter(BackupRecord::damaged);
@@ -220,10 +206,9 @@ record ClaimChoice(
             backup.target(),
             backup.copies().stream()
                 .findFirst()
-                .map(
-                    it ->
-                        " (the label %s=%s tries its copy)"
-                            .formatted(VolumeParameter.RESTORE_FROM.key(), it))
+                .map(it ->
+                    " (the label %s=%s tries its copy)"
+                        .formatted(VolumeParameter.RESTORE_FROM.key(), it))
                 .orElse(""));
   }
 
@@ -243,20 +228,17 @@ record ClaimChoice(
         Stream.concat(
                 history.heads().stream().map(this::readable),
                 branches.stream()
-                    .flatMap(
-                        it ->
-                            Stream.of(
-                                readable(it),
-                                it.newest(
-                                    point ->
-                                        point
-                                                .backup()
-                                                .filter(alternative.and(BackupRecord::good))
-                                                .isPresent()
-                                            && !it.isDiscarded(point)),
-                                it.newest(
-                                    point ->
-                                        point.backup().filter(BackupRecord::good).isPresent()))))
+                    .flatMap(it ->
+                        Stream.of(
+                            readable(it),
+                            it.newest(point ->
+                                point
+                                        .backup()
+                                        .filter(alternative.and(BackupRecord::good))
+                                        .isPresent()
+                                    && !it.isDiscarded(point)),
+                            it.newest(
+                                point -> point.backup().filter(BackupRecord::good).isPresent()))))
             .flatMap(Optional::stream)
             .distinct()
             .limit(OPTIONS_SHOWN)
@@ -305,12 +287,10 @@ record ClaimChoice(
             .filter(it -> !it.equals(newest.volumeId()))
             .collect(Collectors.toSet());
     Optional<BackupRecord> bound =
-        head.newest(
-                point ->
-                    point.backup().stream()
-                        .flatMap(this::groupOf)
-                        .anyMatch(
-                            it -> others.contains(it.volumeId()) && restored.contains(it.id())))
+        head.newest(point ->
+                point.backup().stream()
+                    .flatMap(this::groupOf)
+                    .anyMatch(it -> others.contains(it.volumeId()) && restored.contains(it.id())))
             .flatMap(RestorePoint::backup);
     if (bound.filter(it -> !it.good()).isPresent()) {
       throw undecided(
@@ -336,17 +316,15 @@ record ClaimChoice(
             .collect(Collectors.toSet());
     return all.stream()
         .filter(it -> it.manifest().schedule().equals(own.schedule()))
-        .filter(
-            it ->
-                it.manifest()
-                        .lineage()
-                        .map(Lineage::cluster)
-                        .equals(own.lineage().map(Lineage::cluster))
-                    || own.lineage().isEmpty())
-        .filter(
-            it ->
-                it.createdMillis() > member.createdMillis()
-                    && !groupsWithIt.contains(it.manifest().group()))
+        .filter(it ->
+            it.manifest()
+                    .lineage()
+                    .map(Lineage::cluster)
+                    .equals(own.lineage().map(Lineage::cluster))
+                || own.lineage().isEmpty())
+        .filter(it ->
+            it.createdMillis() > member.createdMillis()
+                && !groupsWithIt.contains(it.manifest().group()))
         .filter(witnesses)
         .anyMatch(this::isUsable);
   }

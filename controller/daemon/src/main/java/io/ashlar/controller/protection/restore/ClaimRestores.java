@@ -180,9 +180,8 @@ public record ClaimRestores(
     String namespace = request.claimNamespace();
     List<VolumeRecord> volumes =
         cluster.volumes().cached().values().stream()
-            .filter(
-                it ->
-                    it.spec().claim().filter(its -> its.namespace().equals(namespace)).isPresent())
+            .filter(it ->
+                it.spec().claim().filter(its -> its.namespace().equals(namespace)).isPresent())
             .toList();
     // A running instance shows that this claim is for a standby or a tablespace.
     if (volumes.stream()
@@ -315,24 +314,19 @@ public record ClaimRestores(
         .volumes()
         .cached()
         .get(VolumeKeys.ofName(request.name()))
-        .ifPresent(
-            volume ->
-                events.volume(
-                    volume.value().id(),
-                    skipped
-                        .map(
-                            it ->
-                                Events.warning(
-                                    "NewerDataSkipped",
-                                    "The claim gets %s, and not the newer %s.",
-                                    point.describe(),
-                                    it.describe()))
-                        .orElseGet(
-                            () ->
-                                Events.normal(
-                                    "RestorePointChosen",
-                                    "The claim gets %s.",
-                                    point.describe()))));
+        .ifPresent(volume ->
+            events.volume(
+                volume.value().id(),
+                skipped
+                    .map(it ->
+                        Events.warning(
+                            "NewerDataSkipped",
+                            "The claim gets %s, and not the newer %s.",
+                            point.describe(),
+                            it.describe()))
+                    .orElseGet(() ->
+                        Events.normal(
+                            "RestorePointChosen", "The claim gets %s.", point.describe()))));
   }
 
   private TargetRecord awaitListing(String name, VolumeRequest request, Deadline deadline) {

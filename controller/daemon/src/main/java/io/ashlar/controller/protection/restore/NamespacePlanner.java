@@ -71,19 +71,18 @@ public record NamespacePlanner(
   private NamespacePlan plan(Request request, Map<String, TargetRecord> listed) {
     Map<String, String> unavailable = new TreeMap<>();
     List<String> warnings = new ArrayList<>();
-    listed.forEach(
-        (name, target) -> {
-          if (!target.available()) {
-            unavailable.put(name, target.message());
-            warnings.add(
-                "Backup target '%s' is unavailable, and may have other data: %s"
-                    .formatted(name, target.message()));
-          } else if (!target.message().isEmpty()) {
-            warnings.add(
-                "Backup target '%s' has an unreadable backup, which may be of this namespace: %s"
-                    .formatted(name, target.message()));
-          }
-        });
+    listed.forEach((name, target) -> {
+      if (!target.available()) {
+        unavailable.put(name, target.message());
+        warnings.add(
+            "Backup target '%s' is unavailable, and may have other data: %s"
+                .formatted(name, target.message()));
+      } else if (!target.message().isEmpty()) {
+        warnings.add(
+            "Backup target '%s' has an unreadable backup, which may be of this namespace: %s"
+                .formatted(name, target.message()));
+      }
+    });
     String namespace = request.namespace();
     // Of all namespaces, because a group is usable only if it is complete.
     List<Versioned<BackupRecord>> stored =
@@ -177,11 +176,10 @@ public record NamespacePlanner(
   private NamespacePlan atPoints(Request request, List<ClaimChoice> choices) {
     choices.forEach(claimRestores::requireRecorded);
     return points
-        .orElseThrow(
-            () ->
-                Checks.invalid(
-                    "there are no claims without Kubernetes: use 'ashlar volume rewind' or 'ashlar"
-                        + " backup restore'"))
+        .orElseThrow(() ->
+            Checks.invalid(
+                "there are no claims without Kubernetes: use 'ashlar volume rewind' or 'ashlar"
+                    + " backup restore'"))
         .plan(request, choices);
   }
 
@@ -190,10 +188,9 @@ public record NamespacePlanner(
         .ofClaim(claim)
         .newestBackup()
         .filter(it -> !target.isEmpty() && !it.isIn(target))
-        .map(
-            it ->
-                "The newest backup of %s, %s, is in target '%s'"
-                    .formatted(claim, it.id(), it.target()));
+        .map(it ->
+            "The newest backup of %s, %s, is in target '%s'"
+                .formatted(claim, it.id(), it.target()));
   }
 
   /** A deleted claim of which only snapshots remain is not selected. */
@@ -246,14 +243,13 @@ public record NamespacePlanner(
       return unfinished
           .filter(it -> it.phase() == Restore.Phase.RESTORING)
           .flatMap(it -> catalog.byId(it.source().id()))
-          .map(
-              it ->
-                  new Step(
-                      name,
-                      Action.BACKUP,
-                      Optional.of(RestorePoint.of(it.value())),
-                      volume.spec().claimMetadata(),
-                      "its restore has begun"))
+          .map(it ->
+              new Step(
+                  name,
+                  Action.BACKUP,
+                  Optional.of(RestorePoint.of(it.value())),
+                  volume.spec().claimMetadata(),
+                  "its restore has begun"))
           .orElseThrow(
               () -> choice.undecided("its volume is not usable yet: see 'ashlar backup restores'"));
     }
@@ -273,10 +269,8 @@ public record NamespacePlanner(
     choice.requireNothingPassedOver(present);
     if (volume.spec().restore().isEmpty()
         && choice.history().heads().stream()
-            .anyMatch(
-                it ->
-                    !it.volume().equals(volume.id().value())
-                        && it.lineage().forkedFrom().isEmpty())) {
+            .anyMatch(it ->
+                !it.volume().equals(volume.id().value()) && it.lineage().forkedFrom().isEmpty())) {
       throw choice.undecided("it exists, but began without the data of its backups");
     }
     boolean replacedAnother =
@@ -329,22 +323,16 @@ public record NamespacePlanner(
 
   private static Step unlessRivalled(Step step, List<Step> all) {
     return all.stream()
-        .filter(
-            it ->
-                step.point().isPresent()
-                    && step.metadata().isPresent()
-                    && it.metadata().isPresent())
-        .filter(
-            it ->
-                OperatorClaims.areRivals(
-                    step.metadata().orElseThrow(), it.metadata().orElseThrow()))
+        .filter(it ->
+            step.point().isPresent() && step.metadata().isPresent() && it.metadata().isPresent())
+        .filter(it ->
+            OperatorClaims.areRivals(step.metadata().orElseThrow(), it.metadata().orElseThrow()))
         .findFirst()
-        .map(
-            it ->
-                Step.blocked(
-                    step.claim(),
-                    "it and %s are both labelled as the primary: exclude the older instance"
-                        .formatted(it.claim())))
+        .map(it ->
+            Step.blocked(
+                step.claim(),
+                "it and %s are both labelled as the primary: exclude the older instance"
+                    .formatted(it.claim())))
         .orElse(step);
   }
 }

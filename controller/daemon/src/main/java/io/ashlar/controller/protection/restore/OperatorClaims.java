@@ -31,14 +31,11 @@ final class OperatorClaims {
         .filter(it -> it.equals(claim.labels().get(CLUSTER)))
         .map(
             it -> new Expected("CloudNativePG", it, Pattern.compile(Pattern.quote(it) + "-[0-9]+")))
-        .or(
-            () ->
-                claim
-                    .ownerOfKind("PersistentVolumeClaim")
-                    .map(
-                        it ->
-                            new Expected(
-                                "its volume populator", it, Pattern.compile(Pattern.quote(it)))));
+        .or(() ->
+            claim
+                .ownerOfKind("PersistentVolumeClaim")
+                .map(it ->
+                    new Expected("its volume populator", it, Pattern.compile(Pattern.quote(it)))));
   }
 
   static boolean haveSameCluster(ClaimMetadata one, ClaimMetadata other) {

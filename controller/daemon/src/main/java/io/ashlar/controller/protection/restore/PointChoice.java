@@ -78,18 +78,16 @@ final class PointChoice {
   /** Of equally large groups the newest, and of those the one that needs no download. */
   private static Map<String, RestorePoint> bestGroup(Map<String, Candidates> claims) {
     Map<String, Group> groups = new HashMap<>();
-    claims.forEach(
-        (claim, points) ->
-            points
-                .all()
-                .forEach(
-                    point ->
-                        groups
-                            .computeIfAbsent(
-                                points.groupOf(point),
-                                name -> new Group(name, new TreeSet<>(), point.millis()))
-                            .claims
-                            .add(claim)));
+    claims.forEach((claim, points) ->
+        points
+            .all()
+            .forEach(point ->
+                groups
+                    .computeIfAbsent(
+                        points.groupOf(point),
+                        name -> new Group(name, new TreeSet<>(), point.millis()))
+                    .claims
+                    .add(claim)));
     groups.remove("");
     Comparator<Group> worstFirst =
         Comparator.comparingInt((Group it) -> it.claims.size())

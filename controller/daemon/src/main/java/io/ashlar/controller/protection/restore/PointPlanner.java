@@ -76,10 +76,9 @@ public record PointPlanner(Cluster cluster, ClaimObjects objects, RewindService 
               ? step(claims.get(name), points.get(name), request)
               : Step.blocked(name, lack(claims.get(name), request)));
     }
-    points.forEach(
-        (name, point) ->
-            wasDeleted(claims.get(name), point, points.values(), request)
-                .ifPresent(it -> steps.put(name, it)));
+    points.forEach((name, point) ->
+        wasDeleted(claims.get(name), point, points.values(), request)
+            .ifPresent(it -> steps.put(name, it)));
     for (List<Step> group : rewindGroups(steps.values(), candidates)) {
       obstacle(group)
           .ifPresent(
@@ -139,29 +138,22 @@ public record PointPlanner(Cluster cluster, ClaimObjects objects, RewindService 
               && !request.backupsOnly()
               && (!request.isInPlace()
                   || claim.present.stream()
-                      .allMatch(
-                          it ->
-                              it.id().value().equals(point.volume())
-                                  || (isUnusedRestore(it) && isMadeFrom(it, point))));
+                      .allMatch(it ->
+                          it.id().value().equals(point.volume())
+                              || (isUnusedRestore(it) && isMadeFrom(it, point))));
     };
   }
 
   /** A name overrides descent, so that a safety snapshot undoes a rewind. */
   private static Map<String, RestorePoint> named(Map<String, Candidates> claims, String name) {
     Map<String, RestorePoint> points = new TreeMap<>();
-    claims.forEach(
-        (claim, candidates) ->
-            candidates
-                .all()
-                .filter(
-                    it ->
-                        it.id().equals(name)
-                            || it.name().equals(name)
-                            || it.groupName().equals(name))
-                .max(
-                    Comparator.comparingLong(RestorePoint::millis)
-                        .thenComparing(RestorePoint::kind))
-                .ifPresent(it -> points.put(claim, it)));
+    claims.forEach((claim, candidates) ->
+        candidates
+            .all()
+            .filter(
+                it -> it.id().equals(name) || it.name().equals(name) || it.groupName().equals(name))
+            .max(Comparator.comparingLong(RestorePoint::millis).thenComparing(RestorePoint::kind))
+            .ifPresent(it -> points.put(claim, it)));
     return points;
   }
 
@@ -221,10 +213,9 @@ public record PointPlanner(Cluster cluster, ClaimObjects objects, RewindService 
     }
     boolean outlived =
         all.stream()
-            .anyMatch(
-                it ->
-                    it.kind() != RestorePoint.Kind.TRASH
-                        && it.millis() - point.millis() > GROUP_SPREAD.toMillis());
+            .anyMatch(it ->
+                it.kind() != RestorePoint.Kind.TRASH
+                    && it.millis() - point.millis() > GROUP_SPREAD.toMillis());
     boolean left =
         point.kind() == RestorePoint.Kind.TRASH
             || point
@@ -286,25 +277,20 @@ public record PointPlanner(Cluster cluster, ClaimObjects objects, RewindService 
       Map<String, RestorePoint> points, Map<String, Candidates> candidates, Request request) {
     List<String> warnings = new ArrayList<>();
     Set<String> instants = new HashSet<>();
-    points.forEach(
-        (claim, point) -> {
-          String group = candidates.get(claim).groupOf(point);
-          instants.add(group.isEmpty() ? claim : group);
-          candidates
-              .get(claim)
-              .nearest()
-              .filter(
-                  it ->
-                      request.pointName().isEmpty()
-                          && it.millis() > point.millis()
-                          && !it.equals(point))
-              .filter(it -> it.number() != point.number() || !it.volume().equals(point.volume()))
-              .ifPresent(
-                  it ->
-                      warnings.add(
-                          "Claim %s alone has a nearer point, %s. To take that, restore %s/%s by itself"
-                              .formatted(claim, it.describe(), request.namespace(), claim)));
-        });
+    points.forEach((claim, point) -> {
+      String group = candidates.get(claim).groupOf(point);
+      instants.add(group.isEmpty() ? claim : group);
+      candidates
+          .get(claim)
+          .nearest()
+          .filter(it ->
+              request.pointName().isEmpty() && it.millis() > point.millis() && !it.equals(point))
+          .filter(it -> it.number() != point.number() || !it.volume().equals(point.volume()))
+          .ifPresent(it ->
+              warnings.add(
+                  "Claim %s alone has a nearer point, %s. To take that, restore %s/%s by itself"
+                      .formatted(claim, it.describe(), request.namespace(), claim)));
+    });
     if (instants.size() > 1) {
       warnings.addFirst("The claims have no point in common, so their data is not of one instant");
     }

@@ -67,14 +67,12 @@ public record RestoreReconciler(
     return volume.visible()
         && volume.operations().fencing().isEmpty()
         && RestoreChanges.active(volume)
-            .filter(
-                it ->
-                    it.applying().isPresent()
-                        || it.checking()
-                        || it.promoting()
-                        || switchoverSteps.wanted(volume)
-                        || (it.follows()
-                            && (it.attempt().failures() > 0 || next(volume).isPresent())))
+            .filter(it ->
+                it.applying().isPresent()
+                    || it.checking()
+                    || it.promoting()
+                    || switchoverSteps.wanted(volume)
+                    || (it.follows() && (it.attempt().failures() > 0 || next(volume).isPresent())))
             .isPresent();
   }
 

@@ -46,13 +46,10 @@ public record RestoreToClaim(
   /** The name of the volume, if the request gives none. The same for a repeated request. */
   public String volumeName(String pointId, String claim) {
     return IntStream.iterate(0, turn -> turn + 1)
-        .mapToObj(
-            turn ->
-                NAME_PREFIX
-                    + VolumeKeys.ofName(pointId + " " + claim.replace(':', '/') + " " + turn))
-        .filter(
-            name ->
-                records.findByIdOrName(name).filter(it -> hasLostItsClaim(it.value())).isEmpty())
+        .mapToObj(turn ->
+            NAME_PREFIX + VolumeKeys.ofName(pointId + " " + claim.replace(':', '/') + " " + turn))
+        .filter(name ->
+            records.findByIdOrName(name).filter(it -> hasLostItsClaim(it.value())).isEmpty())
         .findFirst()
         .orElseThrow();
   }
@@ -133,13 +130,12 @@ public record RestoreToClaim(
   private static VolumeRequest inClass(
       VolumeRequest request, ClaimClass chosen, Optional<BackupRecord> backup) {
     Map<String, String> parameters = new TreeMap<>(chosen.parameters());
-    backup.ifPresent(
-        it ->
-            parameters.putAll(
-                LabelParameters.of(
-                    chosen.template().labels(),
-                    chosen.parameters(),
-                    Manifests.basicParameters(it.manifest()))));
+    backup.ifPresent(it ->
+        parameters.putAll(
+            LabelParameters.of(
+                chosen.template().labels(),
+                chosen.parameters(),
+                Manifests.basicParameters(it.manifest()))));
     parameters.putAll(request.parameters());
     return VolumeRequest.of(request.name(), request.size(), request.uses().getFirst(), parameters);
   }
@@ -167,9 +163,8 @@ public record RestoreToClaim(
                 wanted.keySecret(),
                 returning
                     .map(it -> new OriginalClaim(it.metadata()))
-                    .or(
-                        () ->
-                            wanted.backup().flatMap(it -> OriginalClaim.of(it, wanted.claim())))));
+                    .or(() ->
+                        wanted.backup().flatMap(it -> OriginalClaim.of(it, wanted.claim())))));
     if (wanted.former().isPresent() && returning.isEmpty()) {
       return new ClaimClass(
           BranchClaims.labelledAs(chosen.template(), wanted.former().get().metadata()),

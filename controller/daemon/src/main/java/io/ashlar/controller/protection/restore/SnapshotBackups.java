@@ -110,14 +110,13 @@ public record SnapshotBackups(
         records
             .findByIdOrName(request.name())
             .map(Versioned::value)
-            .filter(
-                it ->
-                    it.visible()
-                        && it.spec().sizeBytes() >= request.size().requiredBytes()
-                        && it.spec()
-                            .restore()
-                            .filter(restore -> restore.source().id().equals(id))
-                            .isPresent())
+            .filter(it ->
+                it.visible()
+                    && it.spec().sizeBytes() >= request.size().requiredBytes()
+                    && it.spec()
+                        .restore()
+                        .filter(restore -> restore.source().id().equals(id))
+                        .isPresent())
             .orElseGet(() -> beginRestore(request, backups.get(id), deadline))
             .id();
     VolumeRecord volume =
@@ -175,20 +174,18 @@ public record SnapshotBackups(
             .orElseThrow(() -> VolumeRecords.notFound(id.value()));
     RestoreChanges.active(volume)
         .filter(it -> it.source().keyInRequest() && it.attempt().started())
-        .ifPresent(
-            restore -> {
-              JobStatus status = movers.run(restore.attempt(), () -> restores.job(volume, secrets));
-              if (status.getState()
-                  == JobStatus.State.FAILED) { // perhaps before the node heard of it
-                Restore failed = restore.with(movers.failed(restore.attempt(), status));
-                restores.update(
-                    volume,
-                    now ->
-                        RestoreChanges.of(now).equals(restore)
-                            ? RestoreChanges.with(RestoreChanges.released(now), failed)
-                            : now);
-              }
-            });
+        .ifPresent(restore -> {
+          JobStatus status = movers.run(restore.attempt(), () -> restores.job(volume, secrets));
+          if (status.getState() == JobStatus.State.FAILED) { // perhaps before the node heard of it
+            Restore failed = restore.with(movers.failed(restore.attempt(), status));
+            restores.update(
+                volume,
+                now ->
+                    RestoreChanges.of(now).equals(restore)
+                        ? RestoreChanges.with(RestoreChanges.released(now), failed)
+                        : now);
+          }
+        });
     return volume;
   }
 

@@ -60,26 +60,22 @@ public final class RewindPoints {
     RestorePoint snapshot =
         history
             .at(own, time.toEpochMilli(), isSnapshot)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        RefusedException.Kind.WRONG_STATE,
-                        "the volume has no snapshot from %s or earlier: %s",
-                        time.truncatedTo(ChronoUnit.SECONDS),
-                        best.map(RewindPoints::advice)
-                            .or(
-                                () ->
-                                    own.points().stream()
-                                        .filter(isSnapshot)
-                                        .findFirst()
-                                        .map(
-                                            it ->
-                                                it.millis() > time.toEpochMilli()
-                                                    ? "its oldest is from "
-                                                        + Instant.ofEpochMilli(it.millis())
-                                                    : "a rewind had discarded the data of those"
-                                                        + " that are left"))
-                            .orElse("take snapshots regularly with 'ashlar schedule set'")));
+            .orElseThrow(() ->
+                new RefusedException(
+                    RefusedException.Kind.WRONG_STATE,
+                    "the volume has no snapshot from %s or earlier: %s",
+                    time.truncatedTo(ChronoUnit.SECONDS),
+                    best.map(RewindPoints::advice)
+                        .or(() ->
+                            own.points().stream()
+                                .filter(isSnapshot)
+                                .findFirst()
+                                .map(it ->
+                                    it.millis() > time.toEpochMilli()
+                                        ? "its oldest is from " + Instant.ofEpochMilli(it.millis())
+                                        : "a rewind had discarded the data of those"
+                                            + " that are left"))
+                        .orElse("take snapshots regularly with 'ashlar schedule set'")));
     return new Found(taken(history, snapshot), best.filter(isSnapshot.negate()));
   }
 
@@ -99,34 +95,30 @@ public final class RewindPoints {
     volumes.forEach(it -> common.retainAll(groupsOf(it)));
     Optional<String> named =
         volumes.stream()
-            .flatMap(
-                volume ->
-                    volume.snapshots().all().stream()
-                        .filter(
-                            it ->
-                                !it.hidden()
-                                    && (it.group().equals(text)
-                                        || isNamed(RestorePoint.of(volume, it), text))))
+            .flatMap(volume ->
+                volume.snapshots().all().stream()
+                    .filter(it ->
+                        !it.hidden()
+                            && (it.group().equals(text)
+                                || isNamed(RestorePoint.of(volume, it), text))))
             .map(VolumeSnapshot::group)
             .findFirst();
     String group =
         named
-            .or(
-                () ->
-                    groupAt(
-                        volumes,
-                        histories,
-                        common,
-                        requireTime(text, now, "neither a snapshot of these volumes nor")))
+            .or(() ->
+                groupAt(
+                    volumes,
+                    histories,
+                    common,
+                    requireTime(text, now, "neither a snapshot of these volumes nor")))
             .filter(common::contains)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        RefusedException.Kind.WRONG_STATE,
-                        "'%s' selects no group snapshot of all %d volumes: take such snapshots with"
-                            + " 'ashlar schedule set --group', or rewind each volume by itself",
-                        text,
-                        volumes.size()));
+            .orElseThrow(() ->
+                new RefusedException(
+                    RefusedException.Kind.WRONG_STATE,
+                    "'%s' selects no group snapshot of all %d volumes: take such snapshots with"
+                        + " 'ashlar schedule set --group', or rewind each volume by itself",
+                    text,
+                    volumes.size()));
     return volumes.stream()
         .map(it -> new TakenSnapshot(it, SnapshotChanges.inGroup(it, group).orElseThrow()))
         .toList();
@@ -201,12 +193,11 @@ public final class RewindPoints {
   private static Instant requireTime(String text, Instant now, String negation) {
     Instant time =
         time(text, now)
-            .orElseThrow(
-                () ->
-                    Checks.invalid(
-                        "'%s' is %s a time such as '10m ago' or 2026-03-01T14:30:00Z, with its"
-                            + " zone",
-                        text, negation));
+            .orElseThrow(() ->
+                Checks.invalid(
+                    "'%s' is %s a time such as '10m ago' or 2026-03-01T14:30:00Z, with its"
+                        + " zone",
+                    text, negation));
     if (time.isBefore(Instant.EPOCH)) {
       throw Checks.invalid("%s is before 1970: check the year", time);
     }

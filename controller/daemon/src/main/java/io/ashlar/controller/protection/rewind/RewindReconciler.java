@@ -64,11 +64,10 @@ public final class RewindReconciler {
   /** For each unfinished rewind, the key of its first unfinished volume. */
   public List<String> active() {
     return cluster.volumes().cached().withTerm(Rewind.TERM).stream()
-        .filter(
-            volume ->
-                Rewind.members(volume.value(), id -> cluster.cachedVolume(id.value())).stream()
-                    .takeWhile(it -> !it.id().equals(volume.value().id()))
-                    .allMatch(it -> Rewind.unfinished(it).isEmpty()))
+        .filter(volume ->
+            Rewind.members(volume.value(), id -> cluster.cachedVolume(id.value())).stream()
+                .takeWhile(it -> !it.id().equals(volume.value().id()))
+                .allMatch(it -> Rewind.unfinished(it).isEmpty()))
         .map(Versioned::key)
         .toList();
   }
@@ -114,10 +113,9 @@ public final class RewindReconciler {
         .filter(it -> !it.isEmpty())
         .findFirst()
         .map(it -> fail(first, it))
-        .orElseGet(
-            () ->
-                holds.attempt(
-                    decision.requestedMillis(), () -> prepare(members), it -> fail(first, it)));
+        .orElseGet(() ->
+            holds.attempt(
+                decision.requestedMillis(), () -> prepare(members), it -> fail(first, it)));
   }
 
   private List<Versioned<VolumeRecord>> members(Versioned<VolumeRecord> volume) {
@@ -216,12 +214,11 @@ public final class RewindReconciler {
         .value()
         .snapshots()
         .numbered(of(volume).snapshot())
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    RefusedException.Kind.NOT_FOUND,
-                    "snapshot '%s' no longer exists",
-                    of(volume).snapshotName()));
+        .orElseThrow(() ->
+            new RefusedException(
+                RefusedException.Kind.NOT_FOUND,
+                "snapshot '%s' no longer exists",
+                of(volume).snapshotName()));
   }
 
   private Step rollBack(Versioned<VolumeRecord> volume, boolean committed) {

@@ -260,11 +260,10 @@ public final class RewindService {
 
   private static boolean joins(VolumeRecord volume, VolumeSnapshot target, List<VolumeId> ids) {
     return Rewind.unfinished(volume)
-        .filter(
-            it ->
-                it.snapshot() == target.number()
-                    && it.failure().isEmpty()
-                    && volumesOf(volume, it).equals(ids))
+        .filter(it ->
+            it.snapshot() == target.number()
+                && it.failure().isEmpty()
+                && volumesOf(volume, it).equals(ids))
         .isPresent();
   }
 
@@ -338,9 +337,8 @@ public final class RewindService {
                             && Rewind.isReversible(members(now))
                         ? RollbackTransitions.reverse(now, now().toEpochMilli())
                         : now)
-            .filter(
-                it ->
-                    it.value().rewind().map(Rewind::failure).equals(Optional.of(Rewind.CANCELLED)));
+            .filter(it ->
+                it.value().rewind().map(Rewind::failure).equals(Optional.of(Rewind.CANCELLED)));
     reversed.ifPresent(it -> CatalogPublisher.publishNow(cluster, it));
     return reversed.isPresent();
   }
@@ -354,10 +352,8 @@ public final class RewindService {
             first,
             now ->
                 now.rewind()
-                    .filter(
-                        it ->
-                            it.precedesRollback()
-                                && it.requestedMillis() == rewind.requestedMillis())
+                    .filter(it ->
+                        it.precedesRollback() && it.requestedMillis() == rewind.requestedMillis())
                     .map(_ -> Rewind.abandoned(now, reason))
                     .orElse(now))
         .rewind()
@@ -401,9 +397,8 @@ public final class RewindService {
     }
     String volumeName =
         claim
-            .map(
-                it ->
-                    "rewind-" + Sha256.hex(it.qualifiedName() + " " + target.id()).substring(0, 32))
+            .map(it ->
+                "rewind-" + Sha256.hex(it.qualifiedName() + " " + target.id()).substring(0, 32))
             .orElse(name);
     long sizeBytes = target.snapshot().sizeBytes();
     DataAccess.requireMode(DataRoute.COPY, VolumeShape.of(target.volume()), VolumeShape.of(source));

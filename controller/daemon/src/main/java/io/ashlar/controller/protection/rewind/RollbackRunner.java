@@ -33,11 +33,10 @@ public record RollbackRunner(Cluster cluster, Movers movers, Events events) {
         .volumes()
         .cached()
         .get(key)
-        .filter(
-            it ->
-                HAS_JOB.test(it.value())
-                    && cluster.isVerified(it.value())
-                    && it.value().operations().fencing().isEmpty())
+        .filter(it ->
+            HAS_JOB.test(it.value())
+                && cluster.isVerified(it.value())
+                && it.value().operations().fencing().isEmpty())
         .map(this::step)
         .orElse(Step.DONE);
   }
@@ -53,11 +52,10 @@ public record RollbackRunner(Cluster cluster, Movers movers, Events events) {
       events.volume(volume.id(), Events.normal("RolledBack", "The rollback has ended."));
     } else if (job.attempt().message().isEmpty()) {
       RollbackJob.blockingReason(next)
-          .ifPresent(
-              it ->
-                  events.volume(
-                      volume.id(),
-                      Events.warning("RollbackPending", "The rollback is not finished: %s.", it)));
+          .ifPresent(it ->
+              events.volume(
+                  volume.id(),
+                  Events.warning("RollbackPending", "The rollback is not finished: %s.", it)));
     }
     return Step.AGAIN;
   }
@@ -73,15 +71,12 @@ public record RollbackRunner(Cluster cluster, Movers movers, Events events) {
       return volume;
     }
     return paused(volume, job)
-        .orElseGet(
-            () ->
-                Movers.pick(movers.replicasOf(volume), job.attempt().failures())
-                    .flatMap(movers::attachmentTo)
-                    .map(
-                        it ->
-                            job.attached(
-                                volume, it, volume.id() + "/rollback/" + cluster.randomId()))
-                    .orElseGet(() -> delayed(volume, job, "no in-sync replica is reachable")));
+        .orElseGet(() ->
+            Movers.pick(movers.replicasOf(volume), job.attempt().failures())
+                .flatMap(movers::attachmentTo)
+                .map(
+                    it -> job.attached(volume, it, volume.id() + "/rollback/" + cluster.randomId()))
+                .orElseGet(() -> delayed(volume, job, "no in-sync replica is reachable")));
   }
 
   private VolumeRecord polled(VolumeRecord volume, RollbackJob job) {

@@ -62,11 +62,10 @@ public final class RollbackTransitions {
     if (!force
         && record
             .rewind()
-            .filter(
-                it ->
-                    it.group().isPresent()
-                        && it.failure().isEmpty()
-                        && it.snapshot() == record.membership().rollback())
+            .filter(it ->
+                it.group().isPresent()
+                    && it.failure().isEmpty()
+                    && it.snapshot() == record.membership().rollback())
             .isPresent()) {
       throw refusal(
           record,
@@ -91,11 +90,10 @@ public final class RollbackTransitions {
     VolumeRecord released = RollbackJob.released(record);
     return record
         .rewind()
-        .filter(
-            it ->
-                !it.precedesRollback()
-                    && it.failure().isEmpty()
-                    && it.snapshot() == record.membership().rollback())
+        .filter(it ->
+            !it.precedesRollback()
+                && it.failure().isEmpty()
+                && it.snapshot() == record.membership().rollback())
         .map(it -> released.withRewind(it.failed(cancellation(record, it)).in(it.phase())))
         .orElse(released)
         .withRollbackJob(Optional.empty())

@@ -45,32 +45,30 @@ record Rollbacks(Cluster cluster) {
     RollbackSpace space = measure(volume, to, listingTime, committed);
     cluster
         .space()
-        .exclusively(
-            ledger -> {
-              // One that has started must be able to finish. Its job pauses before the pool is
-              // full.
-              boolean started =
-                  volume.membership().rollback() == to.number()
-                      && !volume.membership().canCancelRollback();
-              Optional<String> shortage =
-                  space.shortage(ledger, volume).filter(_ -> !started && !committed);
-              if (shortage.isPresent()) {
-                throw new RefusedException(
-                    RefusedException.Kind.EXHAUSTED, "%s. %s", shortage.get(), remedy(volume, to));
-              }
-              return write.apply(
-                  now -> {
-                    VolumeRecord next = RollbackTransitions.request(now, to);
-                    return RollbackJob.begun(RollbackJob.released(next), space.finalBytes())
-                        .withHistory(
-                            VolumeHistory.withoutPending(now)
-                                .with(
-                                    new Reversion(
-                                        cluster.platform().epochMillis(),
-                                        to.number(),
-                                        now.snapshots().lastNumber())));
-                  });
-            })
+        .exclusively(ledger -> {
+          // One that has started must be able to finish. Its job pauses before the pool is
+          // full.
+          boolean started =
+              volume.membership().rollback() == to.number()
+                  && !volume.membership().canCancelRollback();
+          Optional<String> shortage =
+              space.shortage(ledger, volume).filter(_ -> !started && !committed);
+          if (shortage.isPresent()) {
+            throw new RefusedException(
+                RefusedException.Kind.EXHAUSTED, "%s. %s", shortage.get(), remedy(volume, to));
+          }
+          return write.apply(now -> {
+            VolumeRecord next = RollbackTransitions.request(now, to);
+            return RollbackJob.begun(RollbackJob.released(next), space.finalBytes())
+                .withHistory(
+                    VolumeHistory.withoutPending(now)
+                        .with(
+                            new Reversion(
+                                cluster.platform().epochMillis(),
+                                to.number(),
+                                now.snapshots().lastNumber())));
+          });
+        })
         .ifPresent(it -> CatalogPublisher.publishNow(cluster, it));
   }
 
@@ -93,16 +91,15 @@ record Rollbacks(Cluster cluster) {
         shortage(
                 targets,
                 it -> RollbackSpace.measure(cluster, it, targets.get(it).number(), Duration.ZERO))
-            .flatMap(
-                _ ->
-                    shortage(
-                        targets,
-                        it ->
-                            RollbackSpace.count(
-                                cluster,
-                                it,
-                                targets.get(it).number(),
-                                listingTime.dividedBy(targets.size()))));
+            .flatMap(_ ->
+                shortage(
+                    targets,
+                    it ->
+                        RollbackSpace.count(
+                            cluster,
+                            it,
+                            targets.get(it).number(),
+                            listingTime.dividedBy(targets.size()))));
     if (shortage.isPresent()) {
       throw new RefusedException(RefusedException.Kind.EXHAUSTED, "%s", shortage.get());
     }
@@ -119,11 +116,10 @@ record Rollbacks(Cluster cluster) {
     }
     Ledger ledger = cluster.space().view().ledger();
     return targets.keySet().stream()
-        .flatMap(
-            volume ->
-                RollbackSpace.shortage(ledger, volume, growth::get)
-                    .map(it -> it + ". " + remedy(volume, targets.get(volume)))
-                    .stream())
+        .flatMap(volume ->
+            RollbackSpace.shortage(ledger, volume, growth::get)
+                .map(it -> it + ". " + remedy(volume, targets.get(volume)))
+                .stream())
         .findFirst();
   }
 

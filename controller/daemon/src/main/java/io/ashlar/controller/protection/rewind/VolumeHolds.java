@@ -51,10 +51,9 @@ public record VolumeHolds(Cluster cluster, Optional<ClaimObjects> claims) {
   /** Why pods could not use the volume, with the remedy. */
   Optional<String> unusable(VolumeRecord volume) {
     return Availability.blockingReason(volume, cluster.health().of(volume))
-        .map(
-            it ->
-                "volume %s %s: repair it as 'ashlar status' advises, and repeat the command"
-                    .formatted(volume.displayName(), it));
+        .map(it ->
+            "volume %s %s: repair it as 'ashlar status' advises, and repeat the command"
+                .formatted(volume.displayName(), it));
   }
 
   /** Checked before any pod is stopped, and until the operation commits. */
@@ -115,11 +114,10 @@ public record VolumeHolds(Cluster cluster, Optional<ClaimObjects> claims) {
           .ifPresent(node -> detach(stored, node));
     }
     return Optional.of("the volume is still attached")
-        .filter(
-            _ ->
-                isWrittenOff(volume)
-                    ? RollbackTransitions.isAttached(volume)
-                    : RollbackTransitions.isInUse(volume));
+        .filter(_ ->
+            isWrittenOff(volume)
+                ? RollbackTransitions.isAttached(volume)
+                : RollbackTransitions.isInUse(volume));
   }
 
   /** The node replaces its dead staging mount at the next NodePublishVolume. */

@@ -45,11 +45,9 @@ public record HookedRuns(
   Optional<BooleanSupplier> snapshot(String name, List<VolumeRecord> volumes, Duration interval) {
     boolean taken =
         volumes.stream()
-            .allMatch(
-                it ->
-                    SnapshotChanges.taken(
-                            it, volumes.size() == 1 ? name : name + "@" + it.id(), false)
-                        .isPresent());
+            .allMatch(it ->
+                SnapshotChanges.taken(it, volumes.size() == 1 ? name : name + "@" + it.id(), false)
+                    .isPresent());
     Optional<Hooks.Run> run =
         hooks
             .begun(hooksName(name, volumes))
@@ -164,9 +162,8 @@ public record HookedRuns(
 
   private static void report(Hooks.Run run) {
     run.firstFailure()
-        .ifPresent(
-            it -> {
-              throw new RefusedException(Kind.WRONG_STATE, "%s", it);
-            });
+        .ifPresent(it -> {
+          throw new RefusedException(Kind.WRONG_STATE, "%s", it);
+        });
   }
 }

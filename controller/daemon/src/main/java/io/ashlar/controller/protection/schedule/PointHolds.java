@@ -42,15 +42,13 @@ public record PointHolds(
         .flatMap(plan -> history.branches().stream().flatMap(it -> plan.of(it.volume()).stream()))
         .forEach(it -> scheduled.put(it.point().id(), it.holds()));
     return history.branches().stream()
-        .flatMap(
-            branch ->
-                branch.points().stream()
-                    .map(
-                        it ->
-                            gate.held(
-                                it,
-                                scheduled.getOrDefault(
-                                    it.id(), List.of(unscheduled(history, branch, it))))))
+        .flatMap(branch ->
+            branch.points().stream()
+                .map(it ->
+                    gate.held(
+                        it,
+                        scheduled.getOrDefault(
+                            it.id(), List.of(unscheduled(history, branch, it))))))
         .toList();
   }
 

@@ -69,12 +69,11 @@ public final class RepeatedSnapshots {
     return base.isPresent()
         && newest.sizeBytes() == volume.spec().sizeBytes()
         && snapshotService.currentVersion(volume, deadlines.get()).stream()
-            .anyMatch(
-                version ->
-                    version == base.get().version()
-                        || compared
-                            .asMap()
-                            .getOrDefault(List.of(volume.id(), base.get(), version), false));
+            .anyMatch(version ->
+                version == base.get().version()
+                    || compared
+                        .asMap()
+                        .getOrDefault(List.of(volume.id(), base.get(), version), false));
   }
 
   private boolean hasSameBlocks(SnapshotContent newer, Snapshot base) {

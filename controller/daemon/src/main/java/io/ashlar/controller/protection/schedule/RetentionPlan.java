@@ -132,13 +132,10 @@ public final class RetentionPlan {
       }
     }
     return points.stream()
-        .map(
-            it ->
-                new HeldPoint(
-                    it,
-                    holds.containsKey(it.id())
-                        ? List.copyOf(holds.get(it.id()).values())
-                        : grace(it)))
+        .map(it ->
+            new HeldPoint(
+                it,
+                holds.containsKey(it.id()) ? List.copyOf(holds.get(it.id()).values()) : grace(it)))
         .toList();
   }
 
@@ -152,15 +149,13 @@ public final class RetentionPlan {
   private Stream<RestorePoint> points(String volumeId, Optional<VolumeRecord> volume) {
     return spec.target().isEmpty()
         ? volume.stream()
-            .flatMap(
-                record ->
-                    RunNames.snapshotsOf(name, record)
-                        .filter(it -> SnapshotChanges.isTaken(record, it))
-                        .map(it -> RestorePoint.of(record, it)))
+            .flatMap(record ->
+                RunNames.snapshotsOf(name, record)
+                    .filter(it -> SnapshotChanges.isTaken(record, it))
+                    .map(it -> RestorePoint.of(record, it)))
         : catalog.withTerm(volumeId).stream()
-            .filter(
-                it ->
-                    !isDeleted(volume) || !(it.key().equals(it.value().id()) || it.value().busy()))
+            .filter(it ->
+                !isDeleted(volume) || !(it.key().equals(it.value().id()) || it.value().busy()))
             .map(Versioned::value)
             .filter(it -> isOwn(it) && it.phase() != BackupRecord.Phase.DELETING)
             .map(RestorePoint::of);
@@ -174,13 +169,12 @@ public final class RetentionPlan {
     return schedule
         .retention()
         .filter(RetentionState::inGrace)
-        .filter(
-            it ->
-                point.millis() <= it.changedMillis()
-                    && point
-                        .backup()
-                        .filter(backup -> backup.phase() == BackupRecord.Phase.FAILED)
-                        .isEmpty())
+        .filter(it ->
+            point.millis() <= it.changedMillis()
+                && point
+                    .backup()
+                    .filter(backup -> backup.phase() == BackupRecord.Phase.FAILED)
+                    .isEmpty())
         .map(it -> new Hold(Hold.Kind.GRACE, name, it.endMillis(nowMillis)))
         .stream()
         .toList();
@@ -254,14 +248,13 @@ public final class RetentionPlan {
     return Stream.concat(
             catalog.ofVolume(volume).stream().map(Histories::claimOf),
             cluster.cachedVolume(volume).stream()
-                .flatMap(
-                    it ->
-                        Stream.of(
-                            Histories.claimOf(it),
-                            VolumeHistory.of(it)
-                                .formerClaim()
-                                .map(VolumeHistory.FormerClaim::claim)
-                                .orElse(""))))
+                .flatMap(it ->
+                    Stream.of(
+                        Histories.claimOf(it),
+                        VolumeHistory.of(it)
+                            .formerClaim()
+                            .map(VolumeHistory.FormerClaim::claim)
+                            .orElse(""))))
         .filter(it -> !it.isEmpty())
         .distinct()
         .toList();
@@ -277,18 +270,16 @@ public final class RetentionPlan {
 
   private boolean hasVolume(String claim) {
     return cluster.volumes().cached().withTerm(VolumeHistory.claimTerm(claim)).stream()
-        .anyMatch(
-            it ->
-                !isDeleted(Optional.of(it.value())) && Histories.claimOf(it.value()).equals(claim));
+        .anyMatch(it ->
+            !isDeleted(Optional.of(it.value())) && Histories.claimOf(it.value()).equals(claim));
   }
 
   /** The time counts from the deletion, however old the last run was by then. */
   private Optional<Long> expiryOf(String deleted) {
     return spec.expireDeleted()
-        .map(
-            it ->
-                schedule.deletedMillis().getOrDefault(deleted, nowMillis)
-                    + Durations.parse(it).toMillis());
+        .map(it ->
+            schedule.deletedMillis().getOrDefault(deleted, nowMillis)
+                + Durations.parse(it).toMillis());
   }
 
   /** The schedule's rules count the points of a claim across its volumes. */
@@ -331,10 +322,9 @@ public final class RetentionPlan {
           .filter(BackupRecord::good)
           .findFirst()
           .filter(this::isNewestCopy)
-          .ifPresent(
-              it ->
-                  hold.accept(
-                      RestorePoint.of(it), new Hold(Hold.Kind.NEWEST_COPY, Histories.claimOf(it))));
+          .ifPresent(it ->
+              hold.accept(
+                  RestorePoint.of(it), new Hold(Hold.Kind.NEWEST_COPY, Histories.claimOf(it))));
     }
   }
 
@@ -344,12 +334,11 @@ public final class RetentionPlan {
     List<Branch> heads = history.heads();
     boolean replaced =
         history.branches().stream()
-            .anyMatch(
-                it ->
-                    history.isOwn(it)
-                        && it.lineage().knows(backup.volumeId())
-                        && it.newest(point -> point.backup().filter(BackupRecord::good).isPresent())
-                            .isPresent());
+            .anyMatch(it ->
+                history.isOwn(it)
+                    && it.lineage().knows(backup.volumeId())
+                    && it.newest(point -> point.backup().filter(BackupRecord::good).isPresent())
+                        .isPresent());
     return !replaced
         && heads.stream()
             .anyMatch(

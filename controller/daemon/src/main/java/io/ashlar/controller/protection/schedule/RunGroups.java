@@ -40,12 +40,11 @@ public record RunGroups(BackupEnvironment environment) {
           .add(volume);
     }
     List<Set<VolumeId>> links = new ArrayList<>();
-    byNamespace.forEach(
-        (namespace, own) -> {
-          if (own.size() > 1) {
-            links.addAll(links(namespace, own));
-          }
-        });
+    byNamespace.forEach((namespace, own) -> {
+      if (own.size() > 1) {
+        links.addAll(links(namespace, own));
+      }
+    });
     return merged(links);
   }
 
@@ -62,11 +61,10 @@ public record RunGroups(BackupEnvironment environment) {
     }
     try {
       return environment.claimsByPod(namespace).stream()
-          .map(
-              claims ->
-                  claims.stream()
-                      .flatMap(it -> byClaim.getOrDefault(it, Set.of()).stream())
-                      .collect(Collectors.toSet()))
+          .map(claims ->
+              claims.stream()
+                  .flatMap(it -> byClaim.getOrDefault(it, Set.of()).stream())
+                  .collect(Collectors.toSet()))
           .toList();
     } catch (RefusedException unreachable) {
       return byNode(volumes); // a pod's volumes are among them

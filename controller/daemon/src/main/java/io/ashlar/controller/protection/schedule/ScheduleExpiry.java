@@ -89,10 +89,9 @@ public record ScheduleExpiry(
         || catalog.backups.cached().values().stream()
             .anyMatch(it -> it.unfinished() && it.manifest().schedule().equals(name))
         || cluster.volumes().cached().values().stream()
-            .anyMatch(
-                volume ->
-                    RunNames.snapshotsOf(name, volume)
-                        .anyMatch(it -> !SnapshotChanges.isTaken(volume, it)));
+            .anyMatch(volume ->
+                RunNames.snapshotsOf(name, volume)
+                    .anyMatch(it -> !SnapshotChanges.isTaken(volume, it)));
   }
 
   private RetentionState advanced(
@@ -107,18 +106,17 @@ public record ScheduleExpiry(
     if (expiring.isEmpty() || grace.untilMillis() != 0) {
       return grace;
     }
-    expiring.forEach(
-        (volume, count) ->
-            events.volume(
-                new VolumeId(volume),
-                Events.warning(
-                    "RetentionReduced",
-                    "Schedule %s no longer keeps %d of the volume's restore points, and deletes"
-                        + " them after %s. %s",
-                    name,
-                    count,
-                    Instant.ofEpochSecond(grace.endMillis(nowMillis) / 1000),
-                    grace.remedy())));
+    expiring.forEach((volume, count) ->
+        events.volume(
+            new VolumeId(volume),
+            Events.warning(
+                "RetentionReduced",
+                "Schedule %s no longer keeps %d of the volume's restore points, and deletes"
+                    + " them after %s. %s",
+                name,
+                count,
+                Instant.ofEpochSecond(grace.endMillis(nowMillis) / 1000),
+                grace.remedy())));
     return grace.announced(nowMillis);
   }
 

@@ -116,14 +116,12 @@ public final class ScheduleRunner {
         .schedules
         .cached()
         .get(name)
-        .ifPresent(
-            stored -> {
-              ScheduleRecord next =
-                  advanced(name, stored.value(), cluster.platform().epochMillis());
-              if (!next.equals(stored.value())) {
-                catalog.schedules.swap(stored, next);
-              }
-            });
+        .ifPresent(stored -> {
+          ScheduleRecord next = advanced(name, stored.value(), cluster.platform().epochMillis());
+          if (!next.equals(stored.value())) {
+            catalog.schedules.swap(stored, next);
+          }
+        });
     return Step.DONE;
   }
 

@@ -144,13 +144,12 @@ public final class Schedules {
               }
               return now.lastDueMillis()
                   .map(it -> now.countingFrom(it - 1))
-                  .orElseThrow(
-                      () ->
-                          new RefusedException(
-                              Kind.WRONG_STATE,
-                              "schedule '%s' is suspended or invalid, or has not run: correct it"
-                                  + " with 'ashlar schedule update'",
-                              name));
+                  .orElseThrow(() ->
+                      new RefusedException(
+                          Kind.WRONG_STATE,
+                          "schedule '%s' is suspended or invalid, or has not run: correct it"
+                              + " with 'ashlar schedule update'",
+                          name));
             })
         .orElseGet(() -> get(name));
   }
@@ -217,14 +216,10 @@ public final class Schedules {
     Predicate<VolumeRecord> named = named(spec.volumes());
     return cluster.volumes().cached().values().stream()
         .filter(it -> it.visible() && !RestoreChanges.isScratch(it))
-        .filter(
-            it ->
-                (claimed.contains(it.id())
-                        && it.spec()
-                            .claimMetadata()
-                            .filter(ClaimMetadata::servesDataMover)
-                            .isEmpty())
-                    || named.test(it))
+        .filter(it ->
+            (claimed.contains(it.id())
+                    && it.spec().claimMetadata().filter(ClaimMetadata::servesDataMover).isEmpty())
+                || named.test(it))
         .toList();
   }
 
@@ -262,11 +257,9 @@ public final class Schedules {
   /** The names, other than patterns, that select nothing. */
   public static List<String> unknown(ScheduleSpec spec, List<VolumeRecord> selected) {
     return spec.volumes().stream()
-        .filter(
-            name ->
-                !name.endsWith("*")
-                    && selected.stream()
-                        .noneMatch(it -> matches(name, it) || matchesClaim(name, it)))
+        .filter(name ->
+            !name.endsWith("*")
+                && selected.stream().noneMatch(it -> matches(name, it) || matchesClaim(name, it)))
         .toList();
   }
 

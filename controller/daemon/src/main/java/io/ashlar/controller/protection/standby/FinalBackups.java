@@ -61,12 +61,11 @@ public record FinalBackups(
   /** The keys of the final backups to withdraw, from the caches. */
   public List<String> outdated() {
     return catalog.backups.cached().where(FINAL).stream()
-        .filter(
-            it ->
-                cluster
-                    .cachedVolume(it.value().volumeId())
-                    .filter(volume -> isOutdated(it.value(), volume))
-                    .isPresent())
+        .filter(it ->
+            cluster
+                .cachedVolume(it.value().volumeId())
+                .filter(volume -> isOutdated(it.value(), volume))
+                .isPresent())
         .map(Versioned::key)
         .toList();
   }
@@ -81,11 +80,10 @@ public record FinalBackups(
         && catalog.listedEras.getOrDefault(last.target(), -1) >= volume.era()
         && catalog
             .ofVolume(last.volumeId(), last.target())
-            .noneMatch(
-                it ->
-                    it.snapshot() > last.snapshot()
-                        || it.unfinished()
-                        || it.manifest().name().equals(nameAfter(last, volume)));
+            .noneMatch(it ->
+                it.snapshot() > last.snapshot()
+                    || it.unfinished()
+                    || it.manifest().name().equals(nameAfter(last, volume)));
   }
 
   private static String nameAfter(BackupRecord last, VolumeRecord volume) {
@@ -97,24 +95,22 @@ public record FinalBackups(
         .backups
         .get(key)
         .map(Versioned::value)
-        .ifPresent(
-            last ->
-                cluster
-                    .volume(new VolumeId(last.volumeId()))
-                    .map(Versioned::value)
-                    .filter(it -> isOutdated(last, it))
-                    .ifPresent(
-                        volume -> {
-                          claim(volume, last);
-                          var _ =
-                              backups.create(
-                                  new Backups.Request(
-                                      nameAfter(last, volume),
-                                      last.target(),
-                                      List.of(volume),
-                                      "",
-                                      new BackupRecord.Options(false, true)));
-                        }));
+        .ifPresent(last ->
+            cluster
+                .volume(new VolumeId(last.volumeId()))
+                .map(Versioned::value)
+                .filter(it -> isOutdated(last, it))
+                .ifPresent(volume -> {
+                  claim(volume, last);
+                  var _ =
+                      backups.create(
+                          new Backups.Request(
+                              nameAfter(last, volume),
+                              last.target(),
+                              List.of(volume),
+                              "",
+                              new BackupRecord.Options(false, true)));
+                }));
     return Step.DONE;
   }
 }

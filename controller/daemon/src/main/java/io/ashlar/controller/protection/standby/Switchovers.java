@@ -70,15 +70,14 @@ public record Switchovers(
     var _ = credentials.secret(keySecret);
     if (volumes.stream().allMatch(it -> needsNoDemotion(it, target))) {
       return volumes.stream()
-          .map(
-              it ->
-                  restores.update(
-                      it,
-                      now ->
-                          keySecret.isEmpty()
-                              ? now
-                              : RestoreChanges.with(
-                                  now, RestoreChanges.of(now).withKeySecret(keySecret))))
+          .map(it ->
+              restores.update(
+                  it,
+                  now ->
+                      keySecret.isEmpty()
+                          ? now
+                          : RestoreChanges.with(
+                              now, RestoreChanges.of(now).withKeySecret(keySecret))))
           .toList();
     }
     targets.requireWritable(target);
@@ -107,7 +106,7 @@ public record Switchovers(
             new Backups.Request(name, target, marked, "", BackupRecord.Options.DEFAULT),
             Manifest.FINAL);
     protectFromStoreRestore(marked);
-    return marked;
+    return List.copyOf(marked);
   }
 
   /**
@@ -131,13 +130,10 @@ public record Switchovers(
   private String onlyTarget(List<VolumeRecord> volumes) {
     List<String> targets =
         volumes.stream()
-            .flatMap(
-                it ->
-                    Stream.concat(
-                        catalog.ofVolume(it.id().value()).stream().map(BackupRecord::target),
-                        RestoreChanges.active(it)
-                            .map(restore -> restore.source().target())
-                            .stream()))
+            .flatMap(it ->
+                Stream.concat(
+                    catalog.ofVolume(it.id().value()).stream().map(BackupRecord::target),
+                    RestoreChanges.active(it).map(restore -> restore.source().target()).stream()))
             .distinct()
             .sorted()
             .toList();
@@ -170,14 +166,11 @@ public record Switchovers(
   private boolean needsNoDemotion(VolumeRecord volume, String target) {
     return RestoreChanges.active(volume)
         .filter(it -> it.source().target().equals(target))
-        .filter(
-            it ->
-                it.phase() == Phase.DEMOTED
-                    || it.phase() == Phase.STANDBY
-                    || (it.phase() == Phase.DEMOTING
-                        && finalBackup(volume)
-                            .filter(backup -> loss(backup).isEmpty())
-                            .isPresent()))
+        .filter(it ->
+            it.phase() == Phase.DEMOTED
+                || it.phase() == Phase.STANDBY
+                || (it.phase() == Phase.DEMOTING
+                    && finalBackup(volume).filter(backup -> loss(backup).isEmpty()).isPresent()))
         .isPresent();
   }
 
@@ -194,10 +187,8 @@ public record Switchovers(
   Optional<String> loss(BackupRecord backup) {
     return catalog.groupOf(backup).stream()
         .filter(it -> !it.unfinished() && !it.good())
-        .map(
-            it ->
-                "backup '%s' failed or was deleted: %s"
-                    .formatted(it.manifest().name(), it.problem()))
+        .map(it ->
+            "backup '%s' failed or was deleted: %s".formatted(it.manifest().name(), it.problem()))
         .findFirst();
   }
 
@@ -294,10 +285,9 @@ public record Switchovers(
   private Optional<BackupRecord> successor(VolumeRecord volume, String finalBackup) {
     // A damaged baseline still names the volume, whose later backups may be good.
     return catalog.baselinesOf(finalBackup).stream()
-        .filter(
-            it ->
-                it.phase() == BackupRecord.Phase.READY
-                    && it.target().equals(RestoreChanges.of(volume).source().target()))
+        .filter(it ->
+            it.phase() == BackupRecord.Phase.READY
+                && it.target().equals(RestoreChanges.of(volume).source().target()))
         .findFirst()
         .filter(it -> !it.volumeId().equals(volume.id().value()));
   }
@@ -340,21 +330,17 @@ public record Switchovers(
     group.forEach(this::requireFinal);
     var _ = targets.sync(target); // the reconciler checks again, after this listing
     return group.stream()
-        .map(
-            it ->
-                restores.update(
-                    it,
-                    now ->
-                        RestoreChanges.active(now)
-                            .map(_ -> requireFollowing(now))
-                            .map(
-                                restore ->
-                                    RestoreChanges.with(
-                                        now,
-                                        restore
-                                            .in(Phase.TAKING_OVER)
-                                            .with(restore.attempt().retried())))
-                            .orElse(now)))
+        .map(it ->
+            restores.update(
+                it,
+                now ->
+                    RestoreChanges.active(now)
+                        .map(_ -> requireFollowing(now))
+                        .map(restore ->
+                            RestoreChanges.with(
+                                now,
+                                restore.in(Phase.TAKING_OVER).with(restore.attempt().retried())))
+                        .orElse(now)))
         .toList()
         .getLast();
   }
@@ -376,16 +362,15 @@ public record Switchovers(
   List<VolumeRecord> copiesOf(BackupRecord backup) {
     return cluster.volumes().cached().values().stream()
         .filter(it -> it.visible() && it.spec().restore().isPresent())
-        .filter(
-            it -> {
-              Restore restore = following(it);
-              return restore.follows()
-                  ? Standby.of(catalog, it, restore).followed().equals(backup.volumeId())
-                  : restore.phase() == Phase.DONE
-                      && holds(it, backup)
-                      && catalog.baselinesOf(backup.id()).stream()
-                          .anyMatch(baseline -> baseline.volumeId().equals(it.id().value()));
-            })
+        .filter(it -> {
+          Restore restore = following(it);
+          return restore.follows()
+              ? Standby.of(catalog, it, restore).followed().equals(backup.volumeId())
+              : restore.phase() == Phase.DONE
+                  && holds(it, backup)
+                  && catalog.baselinesOf(backup.id()).stream()
+                      .anyMatch(baseline -> baseline.volumeId().equals(it.id().value()));
+        })
         .toList();
   }
 
@@ -409,14 +394,13 @@ public record Switchovers(
                 restore.source().target(),
                 it -> it.phase() == BackupRecord.Phase.READY)
             .filter(BackupRecord::isFinal)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.WRONG_STATE,
-                        "the source of standby %s is not demoted, so writes would be lost: run"
-                            + " 'ashlar backup demote' in its cluster, and wait until that has"
-                            + " finished",
-                        name));
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.WRONG_STATE,
+                    "the source of standby %s is not demoted, so writes would be lost: run"
+                        + " 'ashlar backup demote' in its cluster, and wait until that has"
+                        + " finished",
+                    name));
     if (!catalog.isUsable(last)) {
       throw new RefusedException(
           Kind.WRONG_STATE,

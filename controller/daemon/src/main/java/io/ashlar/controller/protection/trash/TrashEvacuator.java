@@ -77,11 +77,10 @@ public final class TrashEvacuator {
     Placement.Plan plan = ReplicaAddition.plan(cluster, volume, Set.of());
     boolean awaited =
         plan.rejected().keySet().stream()
-            .anyMatch(
-                it ->
-                    !cluster.nodes().isDraining(it)
-                        && volume.membership().memberOn(it).isEmpty()
-                        && !cluster.nodes().isReachable(it));
+            .anyMatch(it ->
+                !cluster.nodes().isDraining(it)
+                    && volume.membership().memberOn(it).isEmpty()
+                    && !cluster.nodes().isReachable(it));
     return plan.chosen().isEmpty() && !awaited ? draining : Optional.empty();
   }
 

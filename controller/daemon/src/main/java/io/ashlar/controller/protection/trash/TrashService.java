@@ -131,11 +131,10 @@ public final class TrashService {
     VolumeRecord volume = trashed(volumeId);
     ClaimTemplate claim =
         claimFor(volume, as)
-            .orElseThrow(
-                () ->
-                    Checks.invalid(
-                        "volume '%s' had no claim: restore it without replacing one",
-                        volume.spec().name()));
+            .orElseThrow(() ->
+                Checks.invalid(
+                    "volume '%s' had no claim: restore it without replacing one",
+                    volume.spec().name()));
 
     return replacements.begin(
         replacements.volumeOf(new ClaimName(claim.namespace(), claim.name())), volume, claim, once);
@@ -155,11 +154,10 @@ public final class TrashService {
         .orElseThrow()
         .claim()
         .filter(_ -> claims.isPresent())
-        .map(
-            former ->
-                as.map(it -> ClaimName.parse(it, former.namespace()))
-                    .map(it -> former.named(it.namespace(), it.name()))
-                    .orElse(former));
+        .map(former ->
+            as.map(it -> ClaimName.parse(it, former.namespace()))
+                .map(it -> former.named(it.namespace(), it.name()))
+                .orElse(former));
   }
 
   /** What excludes a deletion also keeps a volume in the trash. */

@@ -38,11 +38,10 @@ public final class LossRecorder implements AutoCloseable {
 
   public void step() {
     if (cluster.nodes().isLivenessKnown()) {
-      changes.forEach(
-          (key, record) ->
-              record
-                  .filter(it -> it.exists() && cluster.isVerified(it))
-                  .ifPresentOrElse(it -> update(key, it), () -> verifiedAtNanos.remove(key)));
+      changes.forEach((key, record) ->
+          record
+              .filter(it -> it.exists() && cluster.isVerified(it))
+              .ifPresentOrElse(it -> update(key, it), () -> verifiedAtNanos.remove(key)));
     }
   }
 

@@ -37,12 +37,11 @@ public final class OutOfSync {
   public List<VolumeRecord> on(Predicate<NodeId> nodes) {
     SortedMap<String, VolumeRecord> found = new TreeMap<>();
     byNode()
-        .forEach(
-            (node, volumes) -> {
-              if (nodes.test(node)) {
-                volumes.forEach(it -> found.put(it.key(), it.value()));
-              }
-            });
+        .forEach((node, volumes) -> {
+          if (nodes.test(node)) {
+            volumes.forEach(it -> found.put(it.key(), it.value()));
+          }
+        });
     return List.copyOf(found.values());
   }
 

@@ -37,16 +37,15 @@ public final class RestoreDetector {
             .filter(it -> contradicts(it, member, promised));
     outdated
         .filter(it -> it.era() >= cluster.clock().age().era())
-        .ifPresent(
-            it -> {
-              log.warn(
-                  "a replica is ahead of its record volume={} node={} promised={} recorded={}",
-                  it.id(),
-                  member.node(),
-                  promised,
-                  it.membership().epoch());
-              cluster.clock().refute(it.era());
-            });
+        .ifPresent(it -> {
+          log.warn(
+              "a replica is ahead of its record volume={} node={} promised={} recorded={}",
+              it.id(),
+              member.node(),
+              promised,
+              it.membership().epoch());
+          cluster.clock().refute(it.era());
+        });
     return outdated.isPresent();
   }
 

@@ -66,17 +66,16 @@ public final class ComparisonScheduler implements AutoCloseable {
       return;
     }
     List<String> due = new ArrayList<>();
-    changes.forEach(
-        (key, record) -> {
-          if (record.isEmpty() || !record.get().exists()) {
-            active.remove(key);
-          } else if (!cluster.isVerified(record.get())) {
-            changes.revisit(key);
-          } else if (visit(key, record.get())) {
-            changes.revisit(key);
-            due.add(key);
-          }
-        });
+    changes.forEach((key, record) -> {
+      if (record.isEmpty() || !record.get().exists()) {
+        active.remove(key);
+      } else if (!cluster.isVerified(record.get())) {
+        changes.revisit(key);
+      } else if (visit(key, record.get())) {
+        changes.revisit(key);
+        due.add(key);
+      }
+    });
     due.forEach(this::beginIfNodesAreFree);
   }
 

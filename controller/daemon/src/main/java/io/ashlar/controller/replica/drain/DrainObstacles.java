@@ -44,21 +44,19 @@ final class DrainObstacles {
     List<VolumeRecord> atRisk =
         volumes.stream()
             .filter(record -> record.operations().deleting().isEmpty())
-            .filter(
-                record ->
-                    !cluster.isVerified(record)
-                        || DrainPolicy.remaining(cluster.nodes(), drains, record)
-                                .filter(Member::inSync)
-                                .filter(member -> cluster.nodes().isReachable(member.node()))
-                                .filter(confirmed)
-                                .count()
-                            < needed(record, node))
+            .filter(record ->
+                !cluster.isVerified(record)
+                    || DrainPolicy.remaining(cluster.nodes(), drains, record)
+                            .filter(Member::inSync)
+                            .filter(member -> cluster.nodes().isReachable(member.node()))
+                            .filter(confirmed)
+                            .count()
+                        < needed(record, node))
             // The trash is moved where it can be, and otherwise shares the node's fate.
-            .filter(
-                record ->
-                    !TrashEntry.yields(record)
-                        || !cluster.isVerified(record)
-                        || immovable(node, drains, record).isEmpty())
+            .filter(record ->
+                !TrashEntry.yields(record)
+                    || !cluster.isVerified(record)
+                    || immovable(node, drains, record).isEmpty())
             .toList();
     return unreadable(node)
         .or(() -> atRisk.stream().flatMap(it -> immovable(node, drains, it).stream()).findFirst())
@@ -70,13 +68,12 @@ final class DrainObstacles {
     return cluster.volumes().unreadable().stream()
         .filter(record -> record.mayMention("membership", node.value()))
         .findFirst()
-        .map(
-            record ->
-                new Obstacle(
-                    Optional.empty(),
-                    blocked(
-                        node,
-                        "record " + record.name() + " is unreadable and may have a replica here")));
+        .map(record ->
+            new Obstacle(
+                Optional.empty(),
+                blocked(
+                    node,
+                    "record " + record.name() + " is unreadable and may have a replica here")));
   }
 
   private Optional<Obstacle> immovable(NodeId node, Drains drains, VolumeRecord record) {
@@ -124,12 +121,10 @@ final class DrainObstacles {
     return volumes.stream()
         .filter(record -> record.shared() && record.attachedTo(node))
         .findFirst()
-        .map(
-            record ->
-                new Obstacle(
-                    Optional.of(record.id()),
-                    waiting(
-                        node, "the NFS server of volume " + record.spec().name() + " has moved")));
+        .map(record ->
+            new Obstacle(
+                Optional.of(record.id()),
+                waiting(node, "the NFS server of volume " + record.spec().name() + " has moved")));
   }
 
   static Obstacle turnOf(NodeId other, NodeId node) {

@@ -228,11 +228,10 @@ public final class DrainProtection {
     Optional<Machine> safe =
         machines
             .read(node)
-            .filter(
-                it ->
-                    it.cordoned()
-                        ? it.drainProtected() && drains.held().contains(node)
-                        : !it.drainProtected() || guards.isRunning(node));
+            .filter(it ->
+                it.cordoned()
+                    ? it.drainProtected() && drains.held().contains(node)
+                    : !it.drainProtected() || guards.isRunning(node));
     if (safe.isEmpty()) {
       return Set.of();
     }

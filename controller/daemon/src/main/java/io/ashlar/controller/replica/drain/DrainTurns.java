@@ -61,10 +61,8 @@ final class DrainTurns {
   }
 
   private Stream<NodeId> inRotation(NavigableSet<NodeId> nodes) {
-    return turn.map(
-            now ->
-                Stream.concat(
-                    nodes.tailSet(now, false).stream(), nodes.headSet(now, false).stream()))
+    return turn.map(now ->
+            Stream.concat(nodes.tailSet(now, false).stream(), nodes.headSet(now, false).stream()))
         .orElseGet(nodes::stream);
   }
 }

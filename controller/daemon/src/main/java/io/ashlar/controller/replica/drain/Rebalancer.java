@@ -197,12 +197,11 @@ public final class Rebalancer {
       String diskClass) {
     List<VolumeRecord> largestFirst =
         movable.stream()
-            .filter(
-                it ->
-                    it.membership()
-                        .memberOn(node.id())
-                        .filter(member -> member.pool().equals(diskClass))
-                        .isPresent())
+            .filter(it ->
+                it.membership()
+                    .memberOn(node.id())
+                    .filter(member -> member.pool().equals(diskClass))
+                    .isPresent())
             .filter(it -> ledger.footprint(it).reported() && ledger.footprint(it).bytes() > 0)
             .sorted(Comparator.comparingLong(it -> -ledger.footprint(it).bytes()))
             .toList();
@@ -239,14 +238,13 @@ public final class Rebalancer {
     volume
         .operations()
         .moving()
-        .ifPresent(
-            move ->
-                running.putIfAbsent(
-                    VolumeKeys.ofName(volume.spec().name()),
-                    new Running(
-                        move,
-                        volume.replicas().stream().map(Member::node).collect(Collectors.toSet()),
-                        clock.nanos())));
+        .ifPresent(move ->
+            running.putIfAbsent(
+                VolumeKeys.ofName(volume.spec().name()),
+                new Running(
+                    move,
+                    volume.replicas().stream().map(Member::node).collect(Collectors.toSet()),
+                    clock.nanos())));
   }
 
   /** Cancels a move that has timed out, and reports the outcome of one that has ended. */
@@ -310,10 +308,8 @@ public final class Rebalancer {
     return volumes.stream()
         .filter(
             it -> isSettled(it) && !sourcesByLink.get(false).contains(it.id()) && !isBackingOff(it))
-        .filter(
-            it ->
-                !sourcesByLink.get(true).contains(it.id())
-                    || LinkSupervisor.isMisplaced(cluster, it))
+        .filter(it ->
+            !sourcesByLink.get(true).contains(it.id()) || LinkSupervisor.isMisplaced(cluster, it))
         .toList();
   }
 

@@ -206,10 +206,7 @@ public record MirrorSpec(
 
   private boolean isListed(String name) {
     return volumes.stream()
-        .anyMatch(
-            it ->
-                it.endsWith("*")
-                    ? name.startsWith(it.substring(0, it.length() - 1))
-                    : it.equals(name));
+        .anyMatch(it ->
+            it.endsWith("*") ? name.startsWith(it.substring(0, it.length() - 1)) : it.equals(name));
   }
 }

@@ -19,10 +19,8 @@ public final class Retention {
       List<BackupRecord> backups, int keep, Predicate<BackupRecord> usable) {
     List<BackupRecord> newestFirst =
         backups.stream()
-            .filter(
-                it ->
-                    it.phase() == BackupRecord.Phase.READY
-                        || it.phase() == BackupRecord.Phase.FAILED)
+            .filter(it ->
+                it.phase() == BackupRecord.Phase.READY || it.phase() == BackupRecord.Phase.FAILED)
             .sorted(Comparator.comparingLong(BackupRecord::createdMillis).reversed())
             .toList();
     List<BackupRecord> expired =
@@ -34,20 +32,17 @@ public final class Retention {
     // By snapshot number, which a clock that jumps cannot reorder.
     newestFirst.stream()
         .filter(usable)
-        .filter(
-            it ->
-                it.verification() == BackupRecord.Verification.NONE
-                    || it.verification() == BackupRecord.Verification.PASSED)
+        .filter(it ->
+            it.verification() == BackupRecord.Verification.NONE
+                || it.verification() == BackupRecord.Verification.PASSED)
         .map(BackupRecord::snapshot)
         .sorted(Comparator.reverseOrder())
         .skip(keep - 1L)
         .findFirst()
-        .ifPresent(
-            oldestKept ->
-                newestFirst.stream()
-                    .filter(
-                        it -> it.phase() == BackupRecord.Phase.READY && it.snapshot() < oldestKept)
-                    .forEach(expired::add));
+        .ifPresent(oldestKept ->
+            newestFirst.stream()
+                .filter(it -> it.phase() == BackupRecord.Phase.READY && it.snapshot() < oldestKept)
+                .forEach(expired::add));
     return expired;
   }
 }

@@ -102,14 +102,13 @@ public record ScheduleSpec(
     require(
         drill.isPresent() || (drillEvery.isEmpty() && drillKeySecret.isEmpty()),
         "drillEvery and drillKeySecret need a drill: verify, mount or restore");
-    drill.ifPresent(
-        mode -> {
-          require(
-              mode.equals(Drill.VERIFY) || mode.equals(Drill.MOUNT) || mode.equals(Drill.RESTORE),
-              "invalid drill '%s': use verify, mount or restore",
-              mode);
-          require(!target.isEmpty(), "a drill needs a target: it tests backups, not snapshots");
-        });
+    drill.ifPresent(mode -> {
+      require(
+          mode.equals(Drill.VERIFY) || mode.equals(Drill.MOUNT) || mode.equals(Drill.RESTORE),
+          "invalid drill '%s': use verify, mount or restore",
+          mode);
+      require(!target.isEmpty(), "a drill needs a target: it tests backups, not snapshots");
+    });
     require(
         drillEvery.orElse(1) >= 1 && drillEvery.orElse(1) <= DRILL_EVERY_MAX,
         "drillEvery must be from 1 to %s",

@@ -58,13 +58,12 @@ final class Bottleneck {
       return found(
           "neighbour", "the attached node, whose other volumes take turns with this one", seen);
     }
-    return atReplica.orElseGet(
-        () ->
-            new Diagnosis(
-                "none",
-                "No limit, link or disk holds the volume back: the application or a node's CPU sets"
-                    + " the pace.",
-                seen));
+    return atReplica.orElseGet(() ->
+        new Diagnosis(
+            "none",
+            "No limit, link or disk holds the volume back: the application or a node's CPU sets"
+                + " the pace.",
+            seen));
   }
 
   private static Optional<Diagnosis> at(Replica replica, Measurement seen) {

@@ -63,14 +63,13 @@ public record DiagnosisService(
             node,
             volume,
             inSync.stream()
-                .map(
-                    it ->
-                        window.replica(
-                            node,
-                            volume,
-                            it,
-                            window.disks(it, withPaths),
-                            competitors(volume, it, window)))
+                .map(it ->
+                    window.replica(
+                        node,
+                        volume,
+                        it,
+                        window.disks(it, withPaths),
+                        competitors(volume, it, window)))
                 .toList());
     Diagnosis found =
         hungDisk(volume, seen)
@@ -104,13 +103,10 @@ public record DiagnosisService(
   private Stream<VolumeRecord> inPoolOf(Member member) {
     return cluster.volumesOn(member.node()).stream()
         .map(Versioned::value)
-        .filter(
-            it ->
-                it.replicas().stream()
-                    .anyMatch(
-                        other ->
-                            other.node().equals(member.node())
-                                && other.pool().equals(member.pool())));
+        .filter(it ->
+            it.replicas().stream()
+                .anyMatch(other ->
+                    other.node().equals(member.node()) && other.pool().equals(member.pool())));
   }
 
   private List<Competitor> competitors(VolumeRecord volume, Member member, StatsWindow window) {
@@ -123,17 +119,13 @@ public record DiagnosisService(
       }
     }
     Map<String, Competitor> byName = new TreeMap<>();
-    all.forEach(
-        it ->
-            byName.merge(
-                it.name(),
-                it,
-                (a, b) ->
-                    new Competitor(
-                        a.name(),
-                        a.background(),
-                        a.requests() + b.requests(),
-                        a.bytes() + b.bytes())));
+    all.forEach(it ->
+        byName.merge(
+            it.name(),
+            it,
+            (a, b) ->
+                new Competitor(
+                    a.name(), a.background(), a.requests() + b.requests(), a.bytes() + b.bytes())));
     return byName.values().stream()
         .filter(it -> it.load() > 0)
         .sorted(Comparator.comparingLong(Competitor::load).reversed())
@@ -144,20 +136,18 @@ public record DiagnosisService(
   private Optional<Diagnosis> hungDisk(VolumeRecord volume, Measurement seen) {
     return volume.replicas().stream()
         .filter(Member::inSync)
-        .flatMap(
-            member ->
-                cluster
-                    .nodes()
-                    .dependencies()
-                    .stalledDisk(member)
-                    .map(
-                        it ->
-                            "%s of %s %s."
-                                .formatted(
-                                    withPaths ? "Disk " + it.name() : "A disk",
-                                    member.node(),
-                                    it.describe()))
-                    .stream())
+        .flatMap(member ->
+            cluster
+                .nodes()
+                .dependencies()
+                .stalledDisk(member)
+                .map(it ->
+                    "%s of %s %s."
+                        .formatted(
+                            withPaths ? "Disk " + it.name() : "A disk",
+                            member.node(),
+                            it.describe()))
+                .stream())
         .findFirst()
         .map(it -> new Diagnosis("disk", it, seen));
   }

@@ -150,66 +150,59 @@ record StatsWindow(Map<NodeId, NodeStatsReply> before, Map<NodeId, NodeStatsRepl
   List<Device> disks(Member member, boolean withPaths) {
     NodeId node = member.node();
     return disksOf(member)
-        .map(
-            disk -> {
-              long requests = delta(node, it -> device(it, disk).getRequests());
-              return new Device(
-                  withPaths ? disk.getPath() : "",
-                  requests,
-                  mean(delta(node, it -> device(it, disk).getRequestNanos()), requests),
-                  device(latest(node), disk).getOldestRequestNanos());
-            })
+        .map(disk -> {
+          long requests = delta(node, it -> device(it, disk).getRequests());
+          return new Device(
+              withPaths ? disk.getPath() : "",
+              requests,
+              mean(delta(node, it -> device(it, disk).getRequestNanos()), requests),
+              device(latest(node), disk).getOldestRequestNanos());
+        })
         .toList();
   }
 
   Stream<Competitor> backgroundWork(Member member) {
     NodeId node = member.node();
     return disksOf(member)
-        .flatMap(
-            disk ->
-                device(latest(node), disk).getBackgroundBytesMap().keySet().stream()
-                    .map(
-                        work ->
-                            new Competitor(
-                                work,
-                                true,
-                                0,
-                                delta(
-                                    node,
-                                    it -> device(it, disk).getBackgroundBytesOrDefault(work, 0)))));
+        .flatMap(disk ->
+            device(latest(node), disk).getBackgroundBytesMap().keySet().stream()
+                .map(work ->
+                    new Competitor(
+                        work,
+                        true,
+                        0,
+                        delta(node, it -> device(it, disk).getBackgroundBytesOrDefault(work, 0)))));
   }
 
   /** A resync reads from every in-sync replica, so it counts at all of the volume's nodes. */
   Optional<Competitor> resync(VolumeRecord volume, String name) {
     return coordinator(volume)
-        .map(
-            node ->
-                new Competitor(
-                    "the resync of " + name,
-                    true,
-                    0,
-                    delta(
-                        node,
-                        it ->
-                            it.getResyncsOrDefault(
-                                    volume.id().value(), ResyncProgress.getDefaultInstance())
-                                .getDoneBytes())));
+        .map(node ->
+            new Competitor(
+                "the resync of " + name,
+                true,
+                0,
+                delta(
+                    node,
+                    it ->
+                        it.getResyncsOrDefault(
+                                volume.id().value(), ResyncProgress.getDefaultInstance())
+                            .getDoneBytes())));
   }
 
   /** Reads go to the coordinator's own replica, if it has one. */
   Optional<Competitor> clientIo(VolumeRecord volume, String name, NodeId at) {
     return coordinator(volume)
-        .map(
-            node -> {
-              boolean reads =
-                  node.equals(at)
-                      || volume.membership().memberOn(node).filter(Member::inSync).isEmpty();
-              return new Competitor(
-                  name,
-                  false,
-                  io(node, volume, reads, IoTotals::getOps),
-                  io(node, volume, reads, IoTotals::getBytes));
-            });
+        .map(node -> {
+          boolean reads =
+              node.equals(at)
+                  || volume.membership().memberOn(node).filter(Member::inSync).isEmpty();
+          return new Competitor(
+              name,
+              false,
+              io(node, volume, reads, IoTotals::getOps),
+              io(node, volume, reads, IoTotals::getBytes));
+        });
   }
 
   private static long mean(long sum, long count) {

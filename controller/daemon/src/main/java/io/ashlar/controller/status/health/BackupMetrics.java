@@ -111,24 +111,20 @@ public final class BackupMetrics {
     List<Versioned<TargetRecord>> targets = catalog.targets.cached().all();
     cluster.volumes().cached().values().stream()
         .filter(VolumeRecord::visible)
-        .forEach(
-            volume -> {
-              targets.forEach(
-                  target ->
-                      lastGood(volume, target.key())
-                          .ifPresent(
-                              it -> ages.add(since(tags(volume).and("target", target.key()), it))));
-              RestoreChanges.unfinished(volume)
-                  .filter(Restore::follows)
-                  .flatMap(Restore::applied)
-                  .ifPresent(it -> standbys.add(since(tags(volume), it.createdMillis())));
-            });
+        .forEach(volume -> {
+          targets.forEach(target ->
+              lastGood(volume, target.key())
+                  .ifPresent(it -> ages.add(since(tags(volume).and("target", target.key()), it))));
+          RestoreChanges.unfinished(volume)
+              .filter(Restore::follows)
+              .flatMap(Restore::applied)
+              .ifPresent(it -> standbys.add(since(tags(volume), it.createdMillis())));
+        });
     List<Row<?>> late = new ArrayList<>();
-    scheduled.forEach(
-        (it, seen) ->
-            cluster
-                .cachedVolume(it.volume().value())
-                .ifPresent(volume -> late.add(overdue(it, volume, seen))));
+    scheduled.forEach((it, seen) ->
+        cluster
+            .cachedVolume(it.volume().value())
+            .ifPresent(volume -> late.add(overdue(it, volume, seen))));
     age.register(ages, true);
     standby.register(standbys, true);
     overdue.register(late, true);
@@ -149,17 +145,16 @@ public final class BackupMetrics {
     catalog.backups.cached().values().stream()
         .collect(Collectors.groupingBy(it -> List.of(it.volumeId(), it.target())))
         .values()
-        .forEach(
-            backups -> {
-              BackupRecord newest =
-                  Collections.max(backups, Comparator.comparingInt(BackupRecord::snapshot));
-              Manifest.Volume source = newest.manifest().volume();
-              rows.add(
-                  Row.of(
-                      tags(source.id(), source.name(), source.namespace(), source.claim())
-                          .and("target", newest.target()),
-                      backups.stream().filter(BackupRecord::damaged).count()));
-            });
+        .forEach(backups -> {
+          BackupRecord newest =
+              Collections.max(backups, Comparator.comparingInt(BackupRecord::snapshot));
+          Manifest.Volume source = newest.manifest().volume();
+          rows.add(
+              Row.of(
+                  tags(source.id(), source.name(), source.namespace(), source.claim())
+                      .and("target", newest.target()),
+                  backups.stream().filter(BackupRecord::damaged).count()));
+        });
     damaged.register(rows, true);
   }
 
@@ -200,12 +195,11 @@ public final class BackupMetrics {
     String target = schedule.spec().target();
     long last =
         lastGood(volume, target)
-            .orElseGet(
-                () ->
-                    catalog
-                        .ofVolume(volume.id().value(), target)
-                        .map(BackupRecord::createdMillis)
-                        .reduce(seenMillis, Math::min));
+            .orElseGet(() ->
+                catalog
+                    .ofVolume(volume.id().value(), target)
+                    .map(BackupRecord::createdMillis)
+                    .reduce(seenMillis, Math::min));
     Cron times = schedule.spec().times();
     return since(
         tags(volume).and("target", target, "schedule", schedule.name()),

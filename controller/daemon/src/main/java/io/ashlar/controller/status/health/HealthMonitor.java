@@ -36,9 +36,8 @@ public final class HealthMonitor implements AutoCloseable {
 
   public void step() {
     if (cluster.nodes().isLivenessKnown()) {
-      changes.forEach(
-          (key, record) ->
-              record.ifPresentOrElse(it -> publish(key, it), () -> reported.remove(key)));
+      changes.forEach((key, record) ->
+          record.ifPresentOrElse(it -> publish(key, it), () -> reported.remove(key)));
     }
   }
 

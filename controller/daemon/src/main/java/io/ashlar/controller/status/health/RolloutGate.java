@@ -149,10 +149,8 @@ public final class RolloutGate {
     boolean progressing =
         isWithin(wait.sinceNanos, STALL_TIMEOUT)
             || Stream.of(coordinator, member.node())
-                .anyMatch(
-                    node ->
-                        isWithin(
-                            progressAtNanos.getOrDefault(node, wait.sinceNanos), STALL_TIMEOUT));
+                .anyMatch(node ->
+                    isWithin(progressAtNanos.getOrDefault(node, wait.sinceNanos), STALL_TIMEOUT));
     if (!progressing && !wait.stalled) {
       log.warn(
           "resync makes no progress, rollouts no longer wait for it volume={} node={}",

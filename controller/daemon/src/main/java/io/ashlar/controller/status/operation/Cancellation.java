@@ -58,12 +58,11 @@ record Cancellation(
         && clone.membership().generation() == 0
         && clone
             .source()
-            .flatMap(
-                source ->
-                    sources
-                        .apply(source)
-                        .filter(VolumeRecord::visible)
-                        .flatMap(it -> SnapshotChanges.staying(it, source.forCopies().snapshot())))
+            .flatMap(source ->
+                sources
+                    .apply(source)
+                    .filter(VolumeRecord::visible)
+                    .flatMap(it -> SnapshotChanges.staying(it, source.forCopies().snapshot())))
             .isPresent();
   }
 
@@ -177,10 +176,9 @@ record Cancellation(
     VolumeRecord volume = stored.value();
     Restore restore =
         RestoreChanges.active(volume)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.WRONG_STATE, "volume %s is complete", volume.spec().name()));
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.WRONG_STATE, "volume %s is complete", volume.spec().name()));
     if (restore.phase() == Restore.Phase.PROMOTING) {
       swap(stored, RestoreChanges.with(volume, restore.in(Restore.Phase.STANDBY)));
     } else if (restore.demoted()) {

@@ -73,18 +73,16 @@ public record OperationService(
   /** The first of its volumes that cannot serve it, with the reason. */
   Optional<String> unavailableVolume(Operation operation) {
     return operation.volumes().stream()
-        .flatMap(
-            subject ->
-                cluster()
-                    .cachedVolume(subject.id())
-                    .filter(VolumeRecord::visible)
-                    .flatMap(
-                        it ->
-                            cluster().isVerified(it)
-                                ? Availability.blockingReason(it, cluster().health().of(it))
-                                : Optional.of("has an unverified record"))
-                    .map(it -> "volume %s, which %s".formatted(subject.name(), it))
-                    .stream())
+        .flatMap(subject ->
+            cluster()
+                .cachedVolume(subject.id())
+                .filter(VolumeRecord::visible)
+                .flatMap(it ->
+                    cluster().isVerified(it)
+                        ? Availability.blockingReason(it, cluster().health().of(it))
+                        : Optional.of("has an unverified record"))
+                .map(it -> "volume %s, which %s".formatted(subject.name(), it))
+                .stream())
         .findFirst();
   }
 
@@ -92,9 +90,8 @@ public record OperationService(
   private static boolean sees(Visibility visible, VolumeRecord volume) {
     return visible.volume.test(volume)
         || Replacement.unfinished(volume)
-            .filter(
-                it ->
-                    it.displaces(volume) && visible.namespace.test(it.before().claim().namespace()))
+            .filter(it ->
+                it.displaces(volume) && visible.namespace.test(it.before().claim().namespace()))
             .isPresent();
   }
 
@@ -155,10 +152,8 @@ public record OperationService(
 
   private String stopping(List<VolumeRecord> records) {
     return records.stream()
-        .flatMap(
-            volume ->
-                services.claimObjects().stream()
-                    .flatMap(it -> it.usersOf(volume).running().stream()))
+        .flatMap(volume ->
+            services.claimObjects().stream().flatMap(it -> it.usersOf(volume).running().stream()))
         .findFirst()
         .map(it -> "pod " + it + " to stop")
         .orElse("the volume to detach");

@@ -68,44 +68,41 @@ record RecordedOperations(
                     .map(it -> restore(volume, it)),
                 SnapshotChanges.next(volume)
                     .filter(it -> !it.hidden() && Rewind.unfinished(volume).isEmpty())
-                    .map(
-                        it ->
-                            on(
-                                volume,
-                                Kind.SNAPSHOT,
-                                it.name(),
-                                it.name(),
-                                Status.running(
-                                    "taking",
-                                    "",
-                                    !it.name().startsWith(BackupRecord.SNAPSHOT_PREFIX)))),
+                    .map(it ->
+                        on(
+                            volume,
+                            Kind.SNAPSHOT,
+                            it.name(),
+                            it.name(),
+                            Status.running(
+                                "taking",
+                                "",
+                                !it.name().startsWith(BackupRecord.SNAPSHOT_PREFIX)))),
                 volume
                     .source()
                     .filter(_ -> SourceLink.blocksSnapshots(volume))
-                    .map(
-                        _ ->
-                            on(
-                                volume,
-                                Kind.CLONE,
-                                "",
-                                "",
-                                Status.running("reading-source", "", isDiscardable(volume)))),
+                    .map(_ ->
+                        on(
+                            volume,
+                            Kind.CLONE,
+                            "",
+                            "",
+                            Status.running("reading-source", "", isDiscardable(volume)))),
                 volume.operations().expanding().map(it -> resize(volume, it)),
                 volume
                     .operations()
                     .moving()
-                    .map(
-                        it ->
-                            on(
-                                volume,
-                                Kind.MOVE,
-                                Long.toString(it.to()),
-                                volume
-                                    .membership()
-                                    .member(it.to())
-                                    .map(to -> "to node " + to.node())
-                                    .orElse(""),
-                                Status.running("copying", "", true))))
+                    .map(it ->
+                        on(
+                            volume,
+                            Kind.MOVE,
+                            Long.toString(it.to()),
+                            volume
+                                .membership()
+                                .member(it.to())
+                                .map(to -> "to node " + to.node())
+                                .orElse(""),
+                            Status.running("copying", "", true))))
             .flatMap(Optional::stream));
   }
 
@@ -132,14 +129,9 @@ record RecordedOperations(
   /** The replicas that are catching up, other than the target of a move. */
   static List<Member> rebuilding(VolumeRecord volume) {
     return volume.membership().members().stream()
-        .filter(
-            it ->
-                it.state() == ReplicaState.SYNCING
-                    && volume
-                        .operations()
-                        .moving()
-                        .filter(move -> move.to() == it.replica())
-                        .isEmpty())
+        .filter(it ->
+            it.state() == ReplicaState.SYNCING
+                && volume.operations().moving().filter(move -> move.to() == it.replica()).isEmpty())
         .toList();
   }
 
@@ -249,14 +241,13 @@ record RecordedOperations(
         .snapshots()
         .numbered(volume.membership().rollback())
         .filter(_ -> !Rewind.isRollingBack(volume) && RestoreChanges.unfinished(volume).isEmpty())
-        .map(
-            it ->
-                on(
-                    volume,
-                    Kind.ROLLBACK,
-                    Integer.toString(it.number()),
-                    "to snapshot " + it.name(),
-                    rollbackStatus(List.of(volume), volume.membership().canCancelRollback())));
+        .map(it ->
+            on(
+                volume,
+                Kind.ROLLBACK,
+                Integer.toString(it.number()),
+                "to snapshot " + it.name(),
+                rollbackStatus(List.of(volume), volume.membership().canCancelRollback())));
   }
 
   private Operation replacement(VolumeRecord displaced, Replacement state) {
@@ -388,16 +379,9 @@ record RecordedOperations(
                 made,
                 Optional.empty())),
         verified
-            .map(
-                it ->
-                    new Operation(
-                        Kind.VERIFY,
-                        backup.id(),
-                        volume,
-                        name,
-                        Optional.empty(),
-                        it,
-                        Optional.empty()))
+            .map(it ->
+                new Operation(
+                    Kind.VERIFY, backup.id(), volume, name, Optional.empty(), it, Optional.empty()))
             .stream());
   }
 

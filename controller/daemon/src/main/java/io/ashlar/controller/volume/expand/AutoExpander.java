@@ -97,10 +97,9 @@ public final class AutoExpander {
     }
     if (!settled.isEmpty()) {
       GrowthBudget budget = new GrowthBudget(cluster);
-      due.forEach(
-          it ->
-              budget.reserve(
-                  it.volume(), progressOf(it).requestedBytes - it.volume().spec().sizeBytes()));
+      due.forEach(it ->
+          budget.reserve(
+              it.volume(), progressOf(it).requestedBytes - it.volume().spec().sizeBytes()));
       settled.forEach(
           (each, claim) -> survey.confirm(each).ifPresent(now -> expand(now, claim, budget)));
     }

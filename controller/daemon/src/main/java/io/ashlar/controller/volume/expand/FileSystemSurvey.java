@@ -85,11 +85,10 @@ public final class FileSystemSurvey {
 
   private static Optional<Due> dueIn(VolumeRecord volume, Map<VolumeId, FileSystemUse> samples) {
     return Optional.ofNullable(samples.get(volume.id()))
-        .flatMap(
-            use ->
-                ExpandRule.of(volume.spec().settings())
-                    .filter(rule -> rule.isDue(use))
-                    .map(rule -> new Due(volume, rule, use)));
+        .flatMap(use ->
+            ExpandRule.of(volume.spec().settings())
+                .filter(rule -> rule.isDue(use))
+                .map(rule -> new Due(volume, rule, use)));
   }
 
   /** The file systems that have no space or no inodes left, by the last samples. */

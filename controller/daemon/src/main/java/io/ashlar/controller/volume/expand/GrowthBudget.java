@@ -44,17 +44,15 @@ final class GrowthBudget {
    */
   Optional<Headroom> of(VolumeRecord volume, long unusedBytes) {
     return holders(volume).stream()
-        .flatMap(
-            held ->
-                nodesByClass.computeIfAbsent(held.diskClass(), space::leftForMoves).stream()
-                    .filter(node -> node.id().equals(held.node())))
-        .flatMap(
-            node ->
-                node
-                    .pool()
-                    .filter(pool -> pool.totalBytes() > 0)
-                    .map(pool -> headroom(node, pool, unusedBytes))
-                    .stream())
+        .flatMap(held ->
+            nodesByClass.computeIfAbsent(held.diskClass(), space::leftForMoves).stream()
+                .filter(node -> node.id().equals(held.node())))
+        .flatMap(node ->
+            node
+                .pool()
+                .filter(pool -> pool.totalBytes() > 0)
+                .map(pool -> headroom(node, pool, unusedBytes))
+                .stream())
         .min(Comparator.comparingLong(Headroom::bytes));
   }
 

@@ -45,12 +45,11 @@ final class ShareReconcilerTest {
     bench.hear(1, 2, 3);
     bench.uses = List.of(USE);
     bench.create(FailureMode.SOFT);
-    bench.change(
-        it ->
-            it.withShare(
-                Share.UNUSED
-                    .with(new Publication(node(1), USE, false))
-                    .with(new Publication(node(3), USE, false))));
+    bench.change(it ->
+        it.withShare(
+            Share.UNUSED
+                .with(new Publication(node(1), USE, false))
+                .with(new Publication(node(3), USE, false))));
     reconciler =
         new ShareReconciler(
             bench.cluster,

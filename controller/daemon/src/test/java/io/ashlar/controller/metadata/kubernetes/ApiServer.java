@@ -141,10 +141,8 @@ final class ApiServer implements AutoCloseable {
     return definition != null
         && definition.getStatus() != null
         && definition.getStatus().getConditions().stream()
-            .anyMatch(
-                condition ->
-                    condition.getType().equals("Established")
-                        && condition.getStatus().equals("True"));
+            .anyMatch(condition ->
+                condition.getType().equals("Established") && condition.getStatus().equals("True"));
   }
 
   /** As the controller opens it; closed with the server. */

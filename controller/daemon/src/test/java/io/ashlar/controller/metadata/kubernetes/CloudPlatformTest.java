@@ -49,10 +49,9 @@ final class CloudPlatformTest {
         .resourceList(Files.readString(Path.of("../../deploy/manifests/ashlar.yaml")))
         .items()
         .stream()
-        .filter(
-            it ->
-                (it.getKind() + "/" + it.getMetadata().getName())
-                    .matches("PodTemplate/.*|DaemonSet/ashlar-device-holder"))
+        .filter(it ->
+            (it.getKind() + "/" + it.getMetadata().getName())
+                .matches("PodTemplate/.*|DaemonSet/ashlar-device-holder"))
         .forEach(it -> chart.admin.resource(it).create());
     chart.create(NAMESPACE, Files.readString(Path.of("src/test/resources/cloud-platform.yaml")));
     createClaim("unbound", "");

@@ -279,11 +279,10 @@ final class ControllerPolicyTest {
         .admin
         .nodes()
         .withName(name)
-        .edit(
-            node -> {
-              node.getSpec().getTaints().removeIf(it -> it.getKey().endsWith("/not-ready"));
-              return node;
-            });
+        .edit(node -> {
+          node.getSpec().getTaints().removeIf(it -> it.getKey().endsWith("/not-ready"));
+          return node;
+        });
   }
 
   @Test
@@ -380,19 +379,18 @@ final class ControllerPolicyTest {
             new ClusterKeySecret(chart.controller, "ashlar", "ashlar-cluster-key")
                 .putIfAbsent("key"))
         .isEqualTo("key");
-    assertThatThrownBy(
-            () ->
-                chart
-                    .controller
-                    .resource(
-                        """
-                        apiVersion: v1
-                        kind: Secret
-                        type: kubernetes.io/service-account-token
-                        metadata: {name: ashlar-ca-copy, namespace: ashlar, annotations: {kubernetes.io/service-account.name: default}}
-                        """)
-                    .dryRun()
-                    .serverSideApply())
+    assertThatThrownBy(() ->
+            chart
+                .controller
+                .resource(
+                    """
+                    apiVersion: v1
+                    kind: Secret
+                    type: kubernetes.io/service-account-token
+                    metadata: {name: ashlar-ca-copy, namespace: ashlar, annotations: {kubernetes.io/service-account.name: default}}
+                    """)
+                .dryRun()
+                .serverSideApply())
         .hasMessageContaining("may not request the token");
   }
 }

@@ -59,19 +59,17 @@ public final class InstalledChart implements AutoCloseable {
         metadata: {name: last}
         spec: {policyName: last, validationActions: [Deny]}
         """);
-    await(
-        () ->
-            String.valueOf(
-                    catchThrowable(
-                        () ->
-                            admin
-                                .resource(
-                                    "apiVersion: v1\n"
-                                        + "kind: LimitRange\n"
-                                        + "metadata: {name: probe, namespace: default}")
-                                .dryRun()
-                                .create()))
-                .contains("loaded"));
+    await(() ->
+        String.valueOf(
+                catchThrowable(() ->
+                    admin
+                        .resource(
+                            "apiVersion: v1\n"
+                                + "kind: LimitRange\n"
+                                + "metadata: {name: probe, namespace: default}")
+                        .dryRun()
+                        .create()))
+            .contains("loaded"));
   }
 
   public void create(String namespace, String yaml) {

@@ -67,10 +67,9 @@ final class KubernetesIntegrationsTest {
     assertThat(secret.read()).isEmpty();
     var racers =
         Stream.of("a", "b", "c")
-            .map(
-                key ->
-                    CompletableFuture.supplyAsync(
-                        () -> secret.putIfAbsent(key), Thread::startVirtualThread))
+            .map(key ->
+                CompletableFuture.supplyAsync(
+                    () -> secret.putIfAbsent(key), Thread::startVirtualThread))
             .toList();
     List<String> results = racers.stream().map(CompletableFuture::join).toList();
     assertThat(results).containsOnly(secret.read().orElseThrow());

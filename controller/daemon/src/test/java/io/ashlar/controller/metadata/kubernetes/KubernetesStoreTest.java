@@ -150,11 +150,9 @@ public final class KubernetesStoreTest extends SharedStoreContract {
                 "{\"namespace\": \"blog\"}", "cannot be changed",
                 "{\"volumes\": [\"db\"]}", "select either")
             .entrySet()) {
-      assertThatThrownBy(
-              () ->
-                  resource.patch(
-                      PatchContext.of(PatchType.JSON_MERGE),
-                      "{\"spec\": " + refused.getKey() + "}"))
+      assertThatThrownBy(() ->
+              resource.patch(
+                  PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": " + refused.getKey() + "}"))
           .hasMessageContaining(refused.getValue());
     }
     resource.patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"role\": \"primary\"}}");

@@ -115,12 +115,11 @@ final class LedgerPropertyTest {
     Ledger ledger(boolean reported) {
       List<NodeStatus> nodes =
           totals.keySet().stream()
-              .map(
-                  it ->
-                      new NodeStatus(
-                          new NodeRecord(
-                              it, 1, 1, "", new TreeMap<>(), List.of(pool(it)), "", "", 0, ""),
-                          !down.contains(it)))
+              .map(it ->
+                  new NodeStatus(
+                      new NodeRecord(
+                          it, 1, 1, "", new TreeMap<>(), List.of(pool(it)), "", "", 0, ""),
+                      !down.contains(it)))
               .toList();
       return new Ledger(
           POLICY,

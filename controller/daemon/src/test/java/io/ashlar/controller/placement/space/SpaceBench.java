@@ -258,25 +258,22 @@ public final class SpaceBench implements AutoCloseable {
 
   /** Every node that is up sends a heartbeat. */
   public void report() {
-    disks.forEach(
-        (id, disk) -> {
-          if (disk.up) {
-            disk.reported = reportsSizes ? Map.copyOf(disk.bytes) : disk.reported;
-            List<PoolState> pools =
-                List.of(
-                    new PoolState(
-                        "default", disk.totalBytes, Math.max(0, disk.freeBytes()), false));
-            SortedMap<String, String> topology =
-                new TreeMap<>(
-                    disk.zone.isEmpty() ? Map.of() : Map.of(PlacementRequest.ZONE, disk.zone));
-            boolean same =
-                nodes.find(id).filter(it -> it.record().topology().equals(topology)).isPresent();
-            if (!same || !nodes.heartbeat(id, 1, pools)) {
-              nodes.register(
-                  new NodeRecord(id, 1, 1, "boot", topology, pools, "a:1", "a:2", 0, ""));
-            }
-          }
-        });
+    disks.forEach((id, disk) -> {
+      if (disk.up) {
+        disk.reported = reportsSizes ? Map.copyOf(disk.bytes) : disk.reported;
+        List<PoolState> pools =
+            List.of(
+                new PoolState("default", disk.totalBytes, Math.max(0, disk.freeBytes()), false));
+        SortedMap<String, String> topology =
+            new TreeMap<>(
+                disk.zone.isEmpty() ? Map.of() : Map.of(PlacementRequest.ZONE, disk.zone));
+        boolean same =
+            nodes.find(id).filter(it -> it.record().topology().equals(topology)).isPresent();
+        if (!same || !nodes.heartbeat(id, 1, pools)) {
+          nodes.register(new NodeRecord(id, 1, 1, "boot", topology, pools, "a:1", "a:2", 0, ""));
+        }
+      }
+    });
     nodes.all().forEach(node -> new ReplicaSurvey(cluster).survey(node.id()));
   }
 
@@ -376,16 +373,15 @@ public final class SpaceBench implements AutoCloseable {
     @Override
     public List<Replica> listReplicas(NodeId node) throws AgentException {
       return reach(node).replicas.entrySet().stream()
-          .map(
-              it ->
-                  new Replica(
-                      it.getKey(),
-                      it.getValue().replica(),
-                      it.getValue().incarnation(),
-                      1,
-                      7,
-                      false,
-                      true))
+          .map(it ->
+              new Replica(
+                  it.getKey(),
+                  it.getValue().replica(),
+                  it.getValue().incarnation(),
+                  1,
+                  7,
+                  false,
+                  true))
           .toList();
     }
 

@@ -256,13 +256,12 @@ final class RebalancerTest {
       assertThat(bench.cluster.volumesOn(node(number))).hasSizeBetween(2, 6);
     }
     assertThat(bench.cluster.volumes().cached().values())
-        .allMatch(
-            it ->
-                it.replicas().stream()
-                        .map(member -> bench.kube.labels.get(member.node()))
-                        .distinct()
-                        .count()
-                    == (layout.contains("b") ? 2 : 1));
+        .allMatch(it ->
+            it.replicas().stream()
+                    .map(member -> bench.kube.labels.get(member.node()))
+                    .distinct()
+                    .count()
+                == (layout.contains("b") ? 2 : 1));
   }
 
   private void fillFirstPool(long replicaGib) {

@@ -40,8 +40,7 @@ final class TargetSpecTest {
             "invalid asOf",
             s3 + "'asOf':'2026-03-01T12:00:00+02:00'",
             "must be readOnly")
-        .forEach(
-            (fields, reason) ->
-                assertThatThrownBy(spec(fields)::validate).hasMessageContaining(reason));
+        .forEach((fields, reason) ->
+            assertThatThrownBy(spec(fields)::validate).hasMessageContaining(reason));
   }
 }

@@ -96,9 +96,8 @@ final class ObservedHealthTest {
 
   @Test
   void aDiskThatWasResetToAnEarlierStateIsNotInSync() {
-    bench.change(
-        record ->
-            record.withMembership(record.membership().withEpoch(5).withSettled(Version.of(4, 9))));
+    bench.change(record ->
+        record.withMembership(record.membership().withEpoch(5).withSettled(Version.of(4, 9))));
     run(1, 2, 3);
     assertThat(health().faults().getFirst().detail())
         .contains("older than its last recorded writes");

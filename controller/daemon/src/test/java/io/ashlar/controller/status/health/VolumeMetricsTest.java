@@ -29,12 +29,11 @@ final class VolumeMetricsTest {
       metrics.showVolumes(volumes);
       AtomicBoolean over = new AtomicBoolean();
       CompletableFuture<Void> replacing =
-          CompletableFuture.runAsync(
-              () -> {
-                while (!over.get()) {
-                  metrics.showVolumes(volumes);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            while (!over.get()) {
+              metrics.showVolumes(volumes);
+            }
+          });
       for (int i = 0; i < READS; i++) {
         assertThat(metrics.scrape()).contains("ashlar_volume_copies_in_sync{volume=");
       }

@@ -135,16 +135,12 @@ public record RestoreVolumes(
   public VolumeRecord update(VolumeRecord volume, UnaryOperator<VolumeRecord> change) {
     return records
         .find(volume.id().value())
-        .flatMap(
-            found ->
-                cluster
-                    .volumes()
-                    .update(
-                        found.key(),
-                        now ->
-                            now.id().equals(volume.id()) && now.visible()
-                                ? change.apply(now)
-                                : now))
+        .flatMap(found ->
+            cluster
+                .volumes()
+                .update(
+                    found.key(),
+                    now -> now.id().equals(volume.id()) && now.visible() ? change.apply(now) : now))
         .map(Versioned::value)
         .filter(it -> it.id().equals(volume.id()) && it.visible())
         .orElseThrow(() -> VolumeRecords.notFound(volume.spec().name()));

@@ -39,17 +39,15 @@ public record MirrorHolds(BackupRecords catalog, Histories histories) {
         .flatMap(it -> it.members().stream())
         .filter(it -> it.volume().equals(volume.id()) && !isReached(it, restore))
         .findFirst()
-        .flatMap(
-            it ->
-                it.source().equals(restore.source().volume())
-                        || it.source().equals(standby.followed())
-                    ? catalog
-                        .newest(
-                            it.source(),
-                            restore.source().target(),
-                            backup -> backup.id().equals(it.backup().backup()))
-                        .filter(BackupRecord::good)
-                    : standby.next()); // towards the final backup before a switchover
+        .flatMap(it ->
+            it.source().equals(restore.source().volume()) || it.source().equals(standby.followed())
+                ? catalog
+                    .newest(
+                        it.source(),
+                        restore.source().target(),
+                        backup -> backup.id().equals(it.backup().backup()))
+                    .filter(BackupRecord::good)
+                : standby.next()); // towards the final backup before a switchover
   }
 
   /**

@@ -111,10 +111,8 @@ public record Standby(
             Stream.concat(ofSuccessor(), newer())
                 .filter(it -> it.volumeId().equals(volume))
                 .filter(it -> it.damaged() && it.snapshot() > reachable))
-        .map(
-            it ->
-                "the newer backup '%s' is damaged: %s"
-                    .formatted(it.manifest().name(), it.problem()));
+        .map(it ->
+            "the newer backup '%s' is damaged: %s".formatted(it.manifest().name(), it.problem()));
   }
 
   /** Why it does not follow its source's claim to another volume. */
@@ -162,14 +160,13 @@ public record Standby(
     return restore
         .applied()
         .filter(_ -> overdue(nowMillis).isPositive())
-        .map(
-            it ->
-                "its data is from %s, and %s"
-                    .formatted(
-                        Instant.ofEpochMilli(it.createdMillis()).truncatedTo(ChronoUnit.SECONDS),
-                        next().isPresent()
-                            ? "a newer backup is not applied yet"
-                            : "the target has no newer usable backup"));
+        .map(it ->
+            "its data is from %s, and %s"
+                .formatted(
+                    Instant.ofEpochMilli(it.createdMillis()).truncatedTo(ChronoUnit.SECONDS),
+                    next().isPresent()
+                        ? "a newer backup is not applied yet"
+                        : "the target has no newer usable backup"));
   }
 
   /**
@@ -186,21 +183,19 @@ public record Standby(
         .flatMap(it -> newest(it.stream()).stream())
         // Of several schedules the most frequent counts, unless it had stopped before the newest
         // backup.
-        .filter(
-            it ->
-                it.createdMillis()
-                        + INTERVALS_ALLOWED * 1000 * it.manifest().intervalSeconds().orElse(0L)
-                    >= newest(scheduled.stream()).orElseThrow().createdMillis())
+        .filter(it ->
+            it.createdMillis()
+                    + INTERVALS_ALLOWED * 1000 * it.manifest().intervalSeconds().orElse(0L)
+                >= newest(scheduled.stream()).orElseThrow().createdMillis())
         .flatMap(it -> it.manifest().intervalSeconds().stream())
         .min(Long::compare)
         .map(Duration::ofSeconds)
         .or(() -> longestGap(scheduled))
-        .map(
-            interval ->
-                interval
-                    .multipliedBy(INTERVALS_ALLOWED)
-                    .plusSeconds(target.map(it -> it.spec().pollSeconds()).orElse(0))
-                    .plus(SLACK))
+        .map(interval ->
+            interval
+                .multipliedBy(INTERVALS_ALLOWED)
+                .plusSeconds(target.map(it -> it.spec().pollSeconds()).orElse(0))
+                .plus(SLACK))
         .orElse(DEFAULT_AGE_MAX);
   }
 

@@ -35,13 +35,12 @@ public record Successor(String volume, List<BackupRecord> backups, Optional<Stri
             .map(it -> Histories.claimOf(it.value()))
             .distinct()
             .flatMap(claim -> catalog.withTerm(VolumeHistory.claimTerm(claim)).stream())
-            .filter(
-                it ->
-                    it.value()
-                        .manifest()
-                        .lineage()
-                        .filter(lineage -> lineage.knows(source.volume()))
-                        .isPresent())
+            .filter(it ->
+                it.value()
+                    .manifest()
+                    .lineage()
+                    .filter(lineage -> lineage.knows(source.volume()))
+                    .isPresent())
             .toList();
     if (others.isEmpty()) {
       return Optional.empty();
@@ -50,26 +49,23 @@ public record Successor(String volume, List<BackupRecord> backups, Optional<Stri
         Histories.ofBackups(Stream.concat(own.stream(), others.stream()).toList());
     return history
         .holderAfter(source.volume())
-        .map(
-            holder ->
-                of(
-                    holder,
-                    source.target(),
-                    mismatch(holder, history.branch(source.volume()), standby)));
+        .map(holder ->
+            of(
+                holder,
+                source.target(),
+                mismatch(holder, history.branch(source.volume()), standby)));
   }
 
   private static Successor of(Branch holder, String target, Optional<String> mismatch) {
     List<BackupRecord> backups = holder.backups().filter(it -> it.isIn(target)).toList();
     Optional<String> obstacle =
         mismatch
-            .or(
-                () ->
-                    Optional.of("that has no backup in target '%s'".formatted(target))
-                        .filter(_ -> backups.isEmpty()))
-            .map(
-                why ->
-                    "its source's claim has moved to another volume, and %s; create a new standby from backup %s"
-                        .formatted(why, newest(holder).id()));
+            .or(() ->
+                Optional.of("that has no backup in target '%s'".formatted(target))
+                    .filter(_ -> backups.isEmpty()))
+            .map(why ->
+                "its source's claim has moved to another volume, and %s; create a new standby from backup %s"
+                    .formatted(why, newest(holder).id()));
     return new Successor(holder.volume(), obstacle.isEmpty() ? backups : List.of(), obstacle);
   }
 
@@ -108,9 +104,8 @@ public record Successor(String volume, List<BackupRecord> backups, Optional<Stri
     }
     // A restore clears nothing beyond the size of its backup.
     return Optional.of("that is smaller")
-        .filter(
-            _ ->
-                next.snapshot().sizeBytes()
-                    < last.map(it -> it.snapshot().sizeBytes()).orElse(standby.spec().sizeBytes()));
+        .filter(_ ->
+            next.snapshot().sizeBytes()
+                < last.map(it -> it.snapshot().sizeBytes()).orElse(standby.spec().sizeBytes()));
   }
 }

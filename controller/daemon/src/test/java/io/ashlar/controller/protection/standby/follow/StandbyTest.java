@@ -116,17 +116,16 @@ final class StandbyTest {
   void tiersDoNotRaiseTheAllowedAge() {
     List<BackupRecord> backups =
         Stream.of(1, 721, 745)
-            .map(
-                hour ->
-                    BackupRecord.discovered(
-                        "t",
-                        backup(hour, "hourly")
-                            .manifest()
-                            .withHistory(
-                                Optional.empty(),
-                                Optional.of(
-                                    Standby.intervalSeconds(
-                                        Cron.parse("@hourly", "UTC"), millis(hour))))))
+            .map(hour ->
+                BackupRecord.discovered(
+                    "t",
+                    backup(hour, "hourly")
+                        .manifest()
+                        .withHistory(
+                            Optional.empty(),
+                            Optional.of(
+                                Standby.intervalSeconds(
+                                    Cron.parse("@hourly", "UTC"), millis(hour))))))
             .toList();
     Standby standby = standby(Optional.of(backups.getLast()), TARGET, backups);
     assertThat(standby.lateness(millis(748))).isEmpty();
