@@ -20,7 +20,7 @@ export async function download(
   progress: (doneBytes: number) => void,
 ): Promise<Blob> {
   const parts: Blob[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const { file, data } = await readFiles(source, { path: filePath, offset });
     signal.throwIfAborted();
     const part = new Blob([Uint8Array.from(atob(data), (byte) => byte.charCodeAt(0))]);
