@@ -224,7 +224,9 @@ public final class LogStream {
           host.segmentLink().ifPresent(batch.progress::add);
         }
         addWitnesses(batch);
-        fill(batch);
+        if (!witnessOverdue()) {
+          fill(batch);
+        }
       } else {
         host.spaceIsLow();
       }
@@ -239,9 +241,17 @@ public final class LogStream {
     }
   }
 
-  /** May become false again when the writer closes a segment. */
+  /**
+   * Recovery takes a witness as proof that all earlier segments are durable. May become false again
+   * when the writer closes a segment.
+   */
   private boolean witnessReady() {
-    return !witnesses.isEmpty() && writer.isSummarized(witnesses.peek().segment);
+    return !witnesses.isEmpty() && writer.isSummarized(sequence.lastSegment());
+  }
+
+  /** Whether a witness waits only for segments that later appends have filled, and could starve. */
+  private boolean witnessOverdue() {
+    return !witnesses.isEmpty() && writer.isSummarized(witnesses.peek().segment) && !witnessReady();
   }
 
   private void addWitnesses(LogBatch batch) {
@@ -371,7 +381,7 @@ public final class LogStream {
 
   /**
    * A witness entry, which waits for the summaries of earlier segments. Other appends may overtake
-   * it.
+   * it until those that were open at its submission have theirs.
    *
    * @param segment sequence of the last segment opened before it
    */
