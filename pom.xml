@@ -44,6 +44,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <commons-io.version>2.22.0</commons-io.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <hppc.version>0.13.0</hppc.version>
     <jna.version>5.19.1</jna.version>
     <!-- Metric names are a released interface. Checks: monitoring, compatibility. -->
     <micrometer.version>1.18.1</micrometer.version>
@@ -235,6 +236,11 @@
         <groupId>net.java.dev.jna</groupId>
         <artifactId>jna</artifactId>
         <version>${jna.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.carrotsearch</groupId>
+        <artifactId>hppc</artifactId>
+        <version>${hppc.version}</version>
       </dependency>
       <dependency>
         <groupId>at.yawk.lz4</groupId>

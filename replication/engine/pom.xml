@@ -16,6 +16,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>com.carrotsearch</groupId>
+      <artifactId>hppc</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>common</artifactId>
     </dependency>

@@ -13,9 +13,6 @@ final class MapCacheSize {
   private static final long AUTO_BYTES_MIN = 64 * MIB;
   private static final int MACHINE_FRACTION = 16;
 
-  /** A larger cache lengthens full collections, which pause all I/O. */
-  private static final long AUTO_BYTES_MAX = 4096 * MIB;
-
   /**
    * @param limitBytes of the daemon's control group; {@code Long.MAX_VALUE} for none
    */
@@ -38,7 +35,7 @@ final class MapCacheSize {
           Math.min(
               memory.machineBytes() / MACHINE_FRACTION,
               (memory.limitBytes() - memory.heapBytes() - NodeSizing.OFF_HEAP_BYTES) / 2);
-      return Math.clamp(Math.min(spare, forHeap), AUTO_BYTES_MIN, AUTO_BYTES_MAX);
+      return Math.max(Math.min(spare, forHeap), AUTO_BYTES_MIN);
     }
     long bytes = ByteSizes.parse(text);
     long most = Math.max(512 * MIB, forHeap);

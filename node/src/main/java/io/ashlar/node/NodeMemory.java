@@ -5,6 +5,7 @@ import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.env.Clock;
 import io.ashlar.memory.NodeSizing;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.progress.DependencyProblem;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * The node's memory budget. The disks' tables, roots and open segments come first, and the map
@@ -37,11 +39,15 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   /** Half of what the map cache leaves. */
   private static final int PLANS_PERCENT = 10;
 
+  /** A checkpoint may hold a second copy of the buffered map updates. */
+  private static final int BUFFER_HEAP_FRACTION = 4;
+
   private record Usage(int disks, long bytes) {}
 
   private final long heapBytes;
   private final long cacheBytes;
   private final Clock clock;
+  private final IntSupplier level;
   private final Map<String, Usage> pools = new HashMap<>();
   private final Deque<ByteBuffer> freeChunks = new ArrayDeque<>();
   private final AtomicLong takenBytes = new AtomicLong();
@@ -49,11 +55,13 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   private volatile long liveBytes = NodeSizing.BASE_BYTES;
   private volatile long cacheLimit;
   private volatile long cacheShare;
+  private volatile long bufferShare;
 
-  NodeMemory(long heapBytes, long cacheBytes, Clock clock) {
+  NodeMemory(long heapBytes, long cacheBytes, Clock clock, IntSupplier level) {
     this.heapBytes = heapBytes;
     this.cacheBytes = cacheBytes;
     this.clock = clock;
+    this.level = level;
     // Until the disks are open their need is unknown, so a replay gets a modest cache.
     this.cacheLimit = Math.min(cacheBytes, heapBytes);
     this.cacheShare = cacheLimit / DiskPool.DISKS_MAX;
@@ -65,7 +73,9 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
     liveBytes = NodeSizing.BASE_BYTES + pools.values().stream().mapToLong(Usage::bytes).sum();
     long spareHeap = heapBytes / 100 * HEAP_PERCENT_WITH_CACHE - liveBytes;
     cacheLimit = Math.clamp(spareHeap * CACHE_PER_HEAP, 0, cacheBytes);
-    cacheShare = cacheLimit / Math.max(1, pools.values().stream().mapToInt(Usage::disks).sum());
+    int allDisks = Math.max(1, pools.values().stream().mapToInt(Usage::disks).sum());
+    cacheShare = cacheLimit / allDisks;
+    bufferShare = Math.max(0, spareHeap) / BUFFER_HEAP_FRACTION / allDisks;
   }
 
   long heapBytes() {
@@ -149,6 +159,11 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   @Override
   public long guaranteedCacheBytes(long shareBytes) {
     return Math.min(shareBytes, Math.max(cacheShare, DiskSettings.MAP_CACHE_BYTES_MIN));
+  }
+
+  @Override
+  public long mapBufferBytes() {
+    return level.getAsInt() >= FeatureLevel.MAP_BUFFER ? bufferShare : 0;
   }
 
   @Override

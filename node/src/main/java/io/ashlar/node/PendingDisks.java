@@ -38,7 +38,8 @@ final class PendingDisks {
         new NodeMemory(
             MapCacheSize.Memory.ofThisProcess().heapBytes(),
             node.config.disks().store().mapCacheBytes(),
-            node.clock);
+            node.clock,
+            node.level::current);
     Optional<String> cluster = node.stateDir.cluster();
     this.opening =
         cluster.isPresent() && node.level.isSufficient()

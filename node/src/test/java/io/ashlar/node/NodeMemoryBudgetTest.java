@@ -3,12 +3,14 @@ package io.ashlar.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class NodeMemoryBudgetTest {
   private static final long MIB = 1 << 20;
 
-  private final NodeMemory memory = new NodeMemory(256 * MIB, 512 * MIB, () -> 0);
+  private final AtomicInteger level = new AtomicInteger(8);
+  private final NodeMemory memory = new NodeMemory(256 * MIB, 512 * MIB, () -> 0, level::get);
 
   @Test
   void disksBorrowUnusedCacheAndReuseEachOthersChunks() {
@@ -20,6 +22,14 @@ final class NodeMemoryBudgetTest {
 
     memory.report("added", 2, 0, 12 * MIB);
     assertThat(memory.guaranteedCacheBytes(256 * MIB)).isEqualTo(128 * MIB);
+  }
+
+  @Test
+  void disksBufferMapUpdatesOnlyFromLevelNine() {
+    memory.report("default", 2, 0, 12 * MIB);
+    assertThat(memory.mapBufferBytes()).isZero();
+    level.set(9);
+    assertThat(memory.mapBufferBytes()).isBetween(8 * MIB, 32 * MIB);
   }
 
   @Test

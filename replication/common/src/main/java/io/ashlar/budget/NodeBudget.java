@@ -51,6 +51,11 @@ public interface NodeBudget {
 
   default void returnPlanBytes(long bytes) {}
 
+  /** The heap for one disk's buffered map updates. With 0, the disk keeps to format 5. */
+  default long mapBufferBytes() {
+    return Long.MAX_VALUE;
+  }
+
   /** A monotonic clock, to measure what reads cost. */
   default long nanos() {
     return 0;

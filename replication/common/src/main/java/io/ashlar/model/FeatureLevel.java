@@ -17,6 +17,9 @@ public final class FeatureLevel {
   /** The highest level that this build supports. */
   public static final int SUPPORTED = 9;
 
+  /** Disks may buffer map updates, which takes disk format 6. */
+  public static final int MAP_BUFFER = 9;
+
   private FeatureLevel() {}
 
   /** The level that a protobuf {@code uint32} stands for; an unset field is {@link #FIRST}. */

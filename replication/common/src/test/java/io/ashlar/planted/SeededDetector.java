@@ -17,6 +17,7 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     STORE("StoreMain", "one", 10),
     POOLS("StoreMain", "onePool", 4),
     SNAPSHOTS("StoreMain", "oneWithSnapshots", 10),
+    BUFFER("StoreMain", "oneWithBuffer", 10),
     CRASH_LOOP("CrashLoopRun", "run", 3),
     CIPHER("CipherRun", "run", 10),
     EXPAND("ClusterSimMain", "runExpandSeed", 50),

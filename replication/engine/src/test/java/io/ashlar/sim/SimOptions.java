@@ -107,6 +107,13 @@ public record SimOptions(
         !writeBacks.oneIn(3));
   }
 
+  /**
+   * In a third of the runs the stores keep no clean index page, so that they buffer map updates.
+   */
+  boolean forgetful() {
+    return thinkNanosMax % 3 == 0;
+  }
+
   /** Without corruption and full disks, whose models do not follow a disk into its past. */
   SimOptions forReversions() {
     return new SimOptions(

@@ -11,6 +11,7 @@ import io.ashlar.store.ScrubPlan;
 import io.ashlar.store.StoreOptions;
 import io.ashlar.store.cache.WriteBackDisk;
 import io.ashlar.store.engine.LogStore;
+import io.ashlar.store.engine.StoreFixture;
 import io.ashlar.store.engine.StoreFormat;
 import io.ashlar.store.pool.DiskPool;
 import io.ashlar.store.pool.PoolOptions;
@@ -68,7 +69,9 @@ public final class SimStores {
                 pool,
                 timers,
                 new StoreOptions(MAP_CACHE_BYTES, SCRUB, options.largeEntries())
-                    .within(BUDGET, MAP_CACHE_BYTES)));
+                    .within(
+                        options.forgetful() ? StoreFixture.withCache(0) : BUDGET,
+                        MAP_CACHE_BYTES)));
       }
       return DiskPool.open(stores, pool, timers, roster, new PoolOptions(options.shardShift()));
     } catch (IOException e) {

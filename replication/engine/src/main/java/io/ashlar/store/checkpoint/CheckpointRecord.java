@@ -28,6 +28,7 @@ import java.util.function.Supplier;
  *   shards 4, each: number 4, runs 1, each: first node 1, nodes 1, version 8 and word 8 of each; snapshots 4, each:
  *   number 4, version 8, flags 1 (1 deleted), and its map from mappedBlocks on
  * | dead nodes 4, each: replica 4, flags 1 (1 a leaf, 2 of sealed blocks), name 8, word 8
+ * | in format 6: see BufferSection
  * </pre>
  *
  * Live units exclude checkpoint records.
@@ -40,7 +41,8 @@ public record CheckpointRecord(
     boolean nodesLost,
     SegmentTable segments,
     List<ReplicaRecord> replicas,
-    List<DeadNode> deadNodes) {
+    List<DeadNode> deadNodes,
+    BufferSection buffer) {
   static final int NODES_LOST = 1 << 31;
   private static final int SNAPSHOT_BYTES_MIN = 13 + 37;
 
@@ -90,7 +92,15 @@ public record CheckpointRecord(
   /** The state of a newly formatted disk. */
   public static CheckpointRecord blank(int segmentCount) {
     return new CheckpointRecord(
-        0, 0, 1, 0, false, SegmentTable.blank(segmentCount), List.of(), List.of());
+        0,
+        0,
+        1,
+        0,
+        false,
+        SegmentTable.blank(segmentCount),
+        List.of(),
+        List.of(),
+        BufferSection.NONE);
   }
 
   /** The same for a record that is read piece by piece. */
@@ -130,7 +140,8 @@ public record CheckpointRecord(
         (scrubbed & NODES_LOST) != 0,
         segments,
         replicas,
-        dead);
+        dead,
+        in.remaining() > 0 ? BufferSection.read(in) : BufferSection.NONE);
   }
 
   private static SegmentTable readSegments(RecordInput in) {
@@ -193,7 +204,7 @@ public record CheckpointRecord(
   }
 
   /** Reads an element count, rejecting one that the remaining bytes cannot hold. */
-  private static int count(RecordInput in, int bytesEach) {
+  static int count(RecordInput in, int bytesEach) {
     int count = in.getInt();
     if (count < 0 || count > in.remaining() / bytesEach) {
       throw new IllegalArgumentException("Invalid element count: " + count);

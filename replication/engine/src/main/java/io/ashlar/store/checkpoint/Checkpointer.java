@@ -49,7 +49,7 @@ public final class Checkpointer {
 
     void resume();
 
-    /** Whether dead subtrees still await reclamation. */
+    /** Whether dead subtrees or buffered updates will still lower live counts. */
     boolean reclaiming();
 
     /** Builds the record from the current state. */
@@ -251,7 +251,8 @@ public final class Checkpointer {
   public void indexWritten() {
     state = State.RECORD;
     RecordEncoder encoder = new RecordEncoder(record);
-    indexLog.write(encoder.length(), encoder::next, this::recordWritten);
+    indexLog.write(
+        encoder.length(), record.buffer().runBytes(), encoder::next, this::recordWritten);
   }
 
   private void recordWritten(List<CheckpointPiece> pieces) {
@@ -261,7 +262,12 @@ public final class Checkpointer {
     Superblock next =
         superblock
             .withSegmentCount(table.states().length)
-            .withCheckpoint(new Superblock.Checkpoint(record.lsn(), List.copyOf(pieces)));
+            .withCheckpoint(
+                new Superblock.Checkpoint(
+                    record.lsn(),
+                    List.copyOf(pieces),
+                    record.buffer().isStored(),
+                    record.buffer().runBytes()));
     sync(() -> write(next, aIsOlder, () -> write(next, !aIsOlder, () -> durable(next))));
   }
 

@@ -8,6 +8,7 @@ import io.ashlar.store.map.DeadNode;
 import io.ashlar.store.map.FrozenMaps.FrozenMap;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.Shard;
+import io.ashlar.store.map.UpdateRun;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
@@ -35,13 +36,44 @@ final class RecordEncoder {
       replica.snapshots().forEach(each -> parts.add(() -> snapshot(each)));
     }
     addList(record.deadNodes().size(), i -> deadNode(record.deadNodes().get(i)));
+    if (record.buffer().isStored()) {
+      addBufferSection(record.buffer());
+    }
     for (Runnable part : parts) {
       encode(part);
       length = Math.addExact(length, out.remaining());
     }
     out.limit(0);
+    addRuns(record.buffer());
   }
 
+  private void addBufferSection(BufferSection buffer) {
+    parts.add(() -> room(1).put((byte) (buffer.mode().buffers() ? 1 : 0)));
+    addList(
+        buffer.snapshots().size(),
+        i -> {
+          BufferSection.SnapshotRow row = buffer.snapshots().get(i);
+          room(8).putInt(row.replica()).putInt(row.number());
+          room(16).putLong(row.lifetime().after()).putLong(row.lifetime().until());
+        });
+    addList(
+        buffer.runs().size(),
+        i -> {
+          StoredRun run = buffer.runs().get(i);
+          room(12).putInt(run.replica()).putLong(run.number());
+          room(12).putInt(run.lengthBytes()).putLong(run.highestWrite());
+        });
+  }
+
+  private void addRuns(BufferSection buffer) {
+    for (int i = 0; i < buffer.runs().size(); i++) {
+      StoredRun stored = buffer.runs().get(i);
+      UpdateRun run = buffer.frozen().get(i);
+      parts.add(() -> stored.encode(run, record.lsn(), room(stored.lengthBytes())));
+    }
+  }
+
+  /** Of the record, without the runs that follow it. */
   int length() {
     return length;
   }

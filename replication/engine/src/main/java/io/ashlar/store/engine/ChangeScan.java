@@ -71,7 +71,7 @@ final class ChangeScan extends Steps {
     for (Shard root : map.shards()) {
       for (int i = 0; i < Shard.MIDS; i++) {
         long first = VolumeMap.firstExtentOf((long) root.number() * Shard.MIDS + i);
-        if (first >= fromExtent && root.version(i) > above) {
+        if (first >= fromExtent && map.midVersion(first) > above) {
           int stored = NodeWord.mappedBlocks(root.word(i));
           blocks +=
               stored > 0

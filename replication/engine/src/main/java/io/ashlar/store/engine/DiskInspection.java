@@ -109,7 +109,11 @@ public final class DiskInspection {
     DiskIdentity identity = found.superblock().identity();
     line(
         "disk          %016x of cluster %s, node %s, pool %s; format %d",
-        identity.diskId(), identity.cluster(), identity.node(), identity.pool(), Format.VERSION);
+        identity.diskId(),
+        identity.cluster(),
+        identity.node(),
+        identity.pool(),
+        found.superblock().formatVersion());
     line(
         "segments      %d of %d KiB; %s",
         segments.count(), segments.segmentPages() * PAGE_BYTES / 1024, states());
@@ -162,6 +166,11 @@ public final class DiskInspection {
     line(
         "              %d blocks of data, highest version %x, watermark %x, durable %x",
         map.mappedBlocks(), map.highestVersion(), content.watermark(), content.durableVersion());
+    long[] buffered = new long[1];
+    map.buffer().forEach(_ -> buffered[0]++);
+    if (buffered[0] > 0) {
+      line("              %d buffered updates, which the shards do not count yet", buffered[0]);
+    }
     for (Shard shard : map.shards()) {
       shard(map, shard);
     }
@@ -180,7 +189,7 @@ public final class DiskInspection {
     long[] blocks = new long[3];
     map.visitNow(
         shard.number(),
-        (block, version, place) -> {
+        (block, place, liveUnits) -> {
           if (place == Place.LOST) {
             blocks[1]++;
           } else if (place != Place.NONE) {

@@ -9,6 +9,7 @@ import io.ashlar.model.Address;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.StoreOptions;
 import io.ashlar.store.WriteCause;
+import io.ashlar.store.checkpoint.BufferSection;
 import io.ashlar.store.checkpoint.CheckpointRecord;
 import io.ashlar.store.checkpoint.CheckpointRecord.ReplicaRecord;
 import io.ashlar.store.checkpoint.CheckpointRecord.SegmentTable;
@@ -18,6 +19,8 @@ import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.Superblock;
+import io.ashlar.store.gc.BufferLimits;
+import io.ashlar.store.gc.BufferSweeper;
 import io.ashlar.store.gc.DeadBlockHints;
 import io.ashlar.store.gc.Defragmenter;
 import io.ashlar.store.gc.GcScheduler;
@@ -77,6 +80,7 @@ public final class Engine {
   private final LogStream gcStream;
   private final IndexLog indexLog;
   private final SegmentCleaner cleaner;
+  private final BufferSweeper sweeper;
   private final GcScheduler gc;
   private final DeadBlockHints hints;
   private final Scrubber scrubber;
@@ -151,6 +155,7 @@ public final class Engine {
             cache,
             new IndexLogHost());
     this.reclaimer = new SubtreeReclaimer(found.nodeIo(), segments, new ReclaimerHost());
+    this.sweeper = new BufferSweeper(timers, segments, cache, new SweeperHost());
     this.cleaner =
         new SegmentCleaner(
             scheduler.diskFor(IoClass.GC),
@@ -161,6 +166,7 @@ public final class Engine {
             sequence,
             cache,
             gcStream,
+            sweeper,
             new CleanerHost());
     this.defragmenter =
         new Defragmenter(
@@ -185,7 +191,14 @@ public final class Engine {
     this.merger = replicas.merger();
     this.gc =
         new GcScheduler(
-            timers, segments, sequence, cache, cleaner, checkpointer, found.segmentAtCheckpoint());
+            timers,
+            segments,
+            sequence,
+            cache,
+            cleaner,
+            sweeper,
+            checkpointer,
+            found.segmentAtCheckpoint());
     this.scrubber =
         new Scrubber(
             scheduler.diskFor(IoClass.SCRUB),
@@ -210,6 +223,7 @@ public final class Engine {
     tick();
     gc.indexChanged();
     found.nodesLost().forEach(this::nodeLost);
+    sweeper.updateBuffered(true);
     scrubber.start(found.scrubPosition());
     reclaimer.start();
     replicas.all().forEach(merger::enqueueDeleted);
@@ -223,6 +237,7 @@ public final class Engine {
 
     gc.allowLongReplay();
     cache.shrink();
+    limitBuffer();
     optional.tick();
     defragmenter.tick();
     if (gc.isDeadlocked(gcStream.lacksSegment())) {
@@ -233,6 +248,13 @@ public final class Engine {
       gc.freeEarly(clientBytes - clientBytesAtTick < QUIET_BYTES);
     }
     clientBytesAtTick = clientBytes;
+  }
+
+  /** Adapts the buffer of map updates to the data, the free space and the node's memory. */
+  void limitBuffer() {
+    long mapped = replicas.all().stream().mapToLong(it -> it.content().map().mappedBlocks()).sum();
+    BufferLimits.apply(cache, segments, mapped, replicas.freeBlocks(), node.mapBufferBytes());
+    sweeper.pump();
   }
 
   /**
@@ -298,6 +320,7 @@ public final class Engine {
     gc.stop();
     discarder.stop();
     cleaner.stop();
+    sweeper.stop();
     defragmenter.stop();
     merger.stop();
     optional.saveAll(() -> saveHints(done));
@@ -319,6 +342,7 @@ public final class Engine {
     discarder.stop();
     growth.stop();
     cleaner.stop();
+    sweeper.stop();
     defragmenter.stop();
     scrubber.stop();
     checkpointer.stop();
@@ -372,6 +396,7 @@ public final class Engine {
   private final class WriterHost extends IoHost implements SegmentWriter.Host {
     @Override
     public void spaceChanged() {
+      limitBuffer();
       gc.schedule();
     }
 
@@ -398,6 +423,15 @@ public final class Engine {
       if (append.oldPlaces == null) {
         // A META that its DELETE has overtaken would resurrect the replica.
         return !append.isWitness() || !append.replica.isDropped();
+      }
+      if (append.isUnchecked()) {
+        return !append.replica.isDropped()
+            && !append
+                .replica
+                .content()
+                .map()
+                .buffer()
+                .supersedes(append.entries[index], append.oldPlaces[index]);
       }
       return !append.replica.isDropped()
           && append.replica.content().owningMap(append.entries[index], append.oldPlaces[index])
@@ -485,8 +519,36 @@ public final class Engine {
     }
 
     @Override
+    public void updateBuffered(boolean crowded) {
+      sweeper.updateBuffered(crowded);
+    }
+
+    @Override
     public void nodeLost(LostNode node) {
       Engine.this.nodeLost(node);
+    }
+  }
+
+  private final class SweeperHost implements BufferSweeper.Host {
+    @Override
+    public OpenReplica replicaFrom(int number) {
+      return replicas.replicaFrom(number);
+    }
+
+    @Override
+    public Collection<OpenReplica> replicas() {
+      return replicas.all();
+    }
+
+    @Override
+    public void admitLookup(Consumer<Runnable> lookup) {
+      scheduler.admitRead(IoClass.GC, Format.PAGE_BYTES, lookup);
+    }
+
+    @Override
+    public void swept(int updates) {
+      optional.entriesApplied(updates);
+      gc.spaceReleased();
     }
   }
 
@@ -619,6 +681,7 @@ public final class Engine {
       List<VolumeMap> maps = new ArrayList<>();
       replicas.all().forEach(replica -> maps.addAll(replica.content().maps()));
       optional.frozen();
+      limitBuffer();
       return cache.freeze(maps, live);
     }
 
@@ -629,16 +692,18 @@ public final class Engine {
 
     @Override
     public boolean reclaiming() {
-      return reclaimer.pending() > 0;
+      return reclaimer.pending() > 0 || cache.bufferBudget().updates() > 0;
     }
 
     @Override
     public CheckpointRecord buildRecord(SegmentTable table, FrozenMaps maps) {
       List<ReplicaRecord> known = new ArrayList<>();
+      List<ReplicaContent> contents = new ArrayList<>();
       for (OpenReplica replica : replicas.all()) {
         ReplicaContent content = replica.content();
         if (content.writtenMeta() != null) {
           known.add(ReplicaRecord.of(content, maps));
+          contents.add(content);
         }
       }
       return new CheckpointRecord(
@@ -649,7 +714,8 @@ public final class Engine {
           segments.indexPagesLost(),
           table,
           known,
-          reclaimer.all());
+          reclaimer.all(),
+          BufferSection.of(cache.bufferBudget().mode(), contents));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.ashlar.store.Layers;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache;
+import io.ashlar.store.map.Steps;
 import io.ashlar.store.map.VolumeMap;
 import io.ashlar.store.replica.BlockLookup;
 import io.ashlar.store.replica.OpenReplica;
@@ -24,7 +25,7 @@ import java.util.stream.LongStream;
  * Reads an extent's {@link ExtentLayers}. All its leaves are cached at the moment of the lookup,
  * because blocks can move between maps during a load. Loop thread only.
  */
-final class LayerLookup {
+final class LayerLookup extends Steps {
   private final OpenReplica replica;
   private final ReplicaIo io;
   private final long extent;
@@ -32,6 +33,7 @@ final class LayerLookup {
   private final long since;
   private final BiConsumer<Result, ExtentLayers> done;
   private final List<Hold> holds = new ArrayList<>();
+  private Runnable loaded = () -> {};
 
   LayerLookup(
       OpenReplica replica,
@@ -49,9 +51,15 @@ final class LayerLookup {
 
   void start(DiskScheduler scheduler) {
     if (uncached(maps()).isPresent()) {
-      scheduler.admitRead(IoClass.RESYNC, 0, this::advance);
+      scheduler.admitRead(
+          IoClass.RESYNC,
+          0,
+          endTurn -> {
+            loaded = endTurn;
+            start();
+          });
     } else {
-      advance(() -> {});
+      start();
     }
   }
 
@@ -65,13 +73,14 @@ final class LayerLookup {
     return maps.stream().filter(map -> !map.isHere(first, first + EXTENT_BLOCKS)).findFirst();
   }
 
-  private void advance(Runnable loaded) {
+  @Override
+  protected boolean step() {
     List<VolumeMap> maps = maps();
     Optional<VolumeMap> next = uncached(maps);
     if (replica.isDeleted()) {
-      end(loaded, Result.GONE, null);
+      end(Result.GONE, null);
     } else if (next.isEmpty()) {
-      end(loaded, Result.OK, lookUp(maps));
+      end(Result.OK, lookUp(maps));
     } else {
       io.cache()
           .hold(
@@ -82,13 +91,15 @@ final class LayerLookup {
               Version.NONE,
               hold -> {
                 if (hold == null) {
-                  end(loaded, Result.FAILED, null);
+                  end(Result.FAILED, null);
                 } else {
                   holds.add(hold);
-                  advance(loaded);
+                  stepped();
                 }
               });
+      return true;
     }
+    return false;
   }
 
   private ExtentLayers lookUp(List<VolumeMap> maps) {
@@ -106,7 +117,7 @@ final class LayerLookup {
             .anyMatch(block -> map.version(block) != Version.NONE);
   }
 
-  private void end(Runnable loaded, Result result, ExtentLayers found) {
+  private void end(Result result, ExtentLayers found) {
     holds.forEach(Hold::release);
     io.completeLater(status -> {
       loaded.run();

@@ -160,7 +160,7 @@ public final class LogReplica implements ReplicaStore {
   @Override
   public void applyIfNewer(BlockRun run, boolean reserved, Callback done) {
     state.checkRange(Address.block(run.firstBlock()), run.count());
-    state.hold(run, done, hold -> applyHeld(run, reserved, hold, done));
+    state.holdUnlessNewest(run, done, hold -> applyHeld(run, reserved, hold, done));
   }
 
   private void applyHeld(BlockRun run, boolean reserved, Hold hold, Callback done) {

@@ -46,6 +46,16 @@ public final class ReplicaTable {
     return byNumber.values();
   }
 
+  /** The first replica from this number on, or null. */
+  OpenReplica replicaFrom(int number) {
+    var entry = byNumber.ceilingEntry(number);
+    return entry == null ? null : entry.getValue();
+  }
+
+  long freeBlocks() {
+    return budget.freeBlocks(0);
+  }
+
   int nextNumber() {
     return nextNumber;
   }
@@ -78,7 +88,7 @@ public final class ReplicaTable {
     if (append.oldPlaces == null && append.replica.dequeuedRun(append.ticket, places.length)) {
       budget.addQueued(-places.length);
       if (!append.replica.isDropped()) {
-        append.replica.content().map().putAll(append.entries, from, places);
+        append.replica.content().applyAll(append.entries, from, places);
       }
       return;
     }
@@ -89,6 +99,12 @@ public final class ReplicaTable {
 
   private void applied(Append append, int index, long place) {
     LogEntry entry = append.entries[index];
+    if (append.isUnchecked()) {
+      if (!append.replica.isDropped()) {
+        append.replica.content().map().buffer().move(entry, place);
+      }
+      return;
+    }
     if (append.oldPlaces != null) {
       moved(append.replica, entry, append.oldPlaces[index], place);
       return;

@@ -13,6 +13,10 @@ import java.util.zip.CRC32C;
  */
 public final class Format {
   public static final int VERSION = 5;
+
+  /** The format of a disk while it buffers map updates. */
+  public static final int VERSION_WITH_BUFFER = 6;
+
   public static final int PAGE_BYTES = BLOCK_BYTES;
   public static final int PAGE_SHIFT = 12;
 

@@ -19,7 +19,7 @@ import java.util.List;
  * <pre>
  * off size field          rule
  *   0    8 magic          "ASHLARDK"
- *   8    4 formatVersion  5
+ *   8    4 formatVersion  5; 6 if the checkpoint has a buffer section
  *  12    4 segmentBytes   multiple of 4096, 16 to 2^20 pages
  *  16    8 generation     grows with each change
  *  24    8 diskId         random, not 0
@@ -35,7 +35,7 @@ import java.util.List;
  * 326  186 reserved       zero
  * 512    8 checkpointLsn  everything up to here is in the checkpoint; 0 if there is none yet
  * 520    4 pieces         of its record, 0 to 256
- * 524    4 reserved       zero
+ * 524    4 runBytes       format 6: the last pieces hold this many bytes of runs; else zero
  * 528 3072 places         of each piece: page 4, length 4 (bits 30-31: region), crc32c 4
  * 3600 496 reserved       zero
  * </pre>
@@ -50,9 +50,11 @@ public record Superblock(
    * The location of the last checkpoint record.
    *
    * @param lsn of the last batch it covers
+   * @param buffered whether its record has a buffer section, which readers of format 5 would ignore
+   * @param runBytes of the buffered map updates that follow the record, in pieces of their own
    */
-  public record Checkpoint(long lsn, List<CheckpointPiece> pieces) {
-    public static final Checkpoint NONE = new Checkpoint(0, List.of());
+  public record Checkpoint(long lsn, List<CheckpointPiece> pieces, boolean buffered, int runBytes) {
+    public static final Checkpoint NONE = new Checkpoint(0, List.of(), false, 0);
 
     public long pages() {
       return pieces.stream().mapToLong(CheckpointPiece::pages).sum();
@@ -88,6 +90,10 @@ public record Superblock(
     return new Superblock(identity, generation, segmentBytes, count, checkpoint);
   }
 
+  public int formatVersion() {
+    return checkpoint.buffered ? Format.VERSION_WITH_BUFFER : Format.VERSION;
+  }
+
   public int segmentPages() {
     return segmentBytes >>> Format.PAGE_SHIFT;
   }
@@ -100,7 +106,7 @@ public record Superblock(
   public void encode(ByteBuffer zeroedPage) {
     ByteBuffer page = Format.littleEndian(zeroedPage);
     page.putLong(0, MAGIC);
-    page.putInt(8, Format.VERSION);
+    page.putInt(8, formatVersion());
     page.putInt(12, segmentBytes);
     page.putLong(16, generation);
     page.putLong(24, identity.diskId());
@@ -110,6 +116,7 @@ public record Superblock(
     putName(page, POOL_OFFSET, identity.pool());
     page.putLong(CHECKPOINT_OFFSET, checkpoint.lsn);
     page.putInt(CHECKPOINT_OFFSET + 8, checkpoint.pieces.size());
+    page.putInt(CHECKPOINT_OFFSET + 12, checkpoint.runBytes);
     int at = CHECKPOINT_OFFSET + 16;
     for (CheckpointPiece piece : checkpoint.pieces) {
       page.putInt(at, piece.place());
@@ -143,11 +150,11 @@ public record Superblock(
       return null;
     }
     ByteBuffer page = Format.littleEndian(source);
-    if (page.getInt(8) != Format.VERSION) {
+    if (page.getInt(8) != Format.VERSION && page.getInt(8) != Format.VERSION_WITH_BUFFER) {
       throw new StoreOpenException(
-          "the disk has format version %s, but this release reads version %s; run the"
+          "the disk has format version %s, but this release reads versions %s and %s; run the"
               + " release that last wrote this disk",
-          page.getInt(8), Format.VERSION);
+          page.getInt(8), Format.VERSION, Format.VERSION_WITH_BUFFER);
     }
     DiskIdentity identity =
         new DiskIdentity(
@@ -173,7 +180,11 @@ public record Superblock(
               length >>> REGION_SHIFT));
       at += PIECE_BYTES;
     }
-    return new Checkpoint(page.getLong(CHECKPOINT_OFFSET), pieces);
+    return new Checkpoint(
+        page.getLong(CHECKPOINT_OFFSET),
+        pieces,
+        page.getInt(8) == Format.VERSION_WITH_BUFFER,
+        page.getInt(CHECKPOINT_OFFSET + 12));
   }
 
   private static void putName(ByteBuffer page, int at, String name) {

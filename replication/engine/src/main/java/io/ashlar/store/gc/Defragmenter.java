@@ -217,7 +217,7 @@ public final class Defragmenter {
       tick();
       VolumeMap map = replica.content().map();
       cache.holdAtOnce(
-          map, firstBlock, firstBlock + EXTENT_BLOCKS, MapCache.Need.READ, this::pinned);
+          map, firstBlock, firstBlock + EXTENT_BLOCKS, MapCache.Need.MERGE, this::pinned);
     }
 
     private void tick() {

@@ -45,11 +45,15 @@ public final class GcScheduler {
 
   private static final int DEADLOCK_TICKS = 2;
 
+  /** One in this many segments may wait for the sweep to merge its moves. */
+  private static final int AWAITING_SHARE = 40;
+
   private final Timers timers;
   private final Segments segments;
   private final LogSequence sequence;
   private final MapCache cache;
   private final SegmentCleaner cleaner;
+  private final BufferSweeper sweeper;
   private final Checkpointer checkpointer;
 
   private long segmentAtCheckpoint;
@@ -73,6 +77,7 @@ public final class GcScheduler {
       LogSequence sequence,
       MapCache cache,
       SegmentCleaner cleaner,
+      BufferSweeper sweeper,
       Checkpointer checkpointer,
       long segmentAtCheckpoint) {
     this.timers = timers;
@@ -80,6 +85,7 @@ public final class GcScheduler {
     this.sequence = sequence;
     this.cache = cache;
     this.cleaner = cleaner;
+    this.sweeper = sweeper;
     this.checkpointer = checkpointer;
 
     this.segmentAtCheckpoint = segmentAtCheckpoint;
@@ -210,33 +216,47 @@ public final class GcScheduler {
     if (behind || cache.wantsCheckpoint()) {
       checkpoint();
     }
-    if (free < wanted) {
-      reclaimSpace(free, reserve, wanted);
+    int awaiting = cleaner.awaiting();
+    if (free < wanted + lead()) {
+      reclaimSpace(free, reserve, wanted, awaiting);
+    } else {
+      sweeper.setHurried(false);
     }
     cleaner.resume();
   }
 
-  private void reclaimSpace(int free, int reserve, int wanted) {
+  /** The segments by which cleaning starts earlier, because its victims wait for the sweep. */
+  private int lead() {
+    return cache.bufferBudget().isOn() ? segments.count() / AWAITING_SHARE : 0;
+  }
+
+  private void reclaimSpace(int free, int reserve, int wanted, int awaiting) {
     int record = segments.checkpointSegments();
     int empty = segments.empty().size();
     int gain = Math.max(0, empty - record);
     boolean urgent = needed || free <= reserve + 1;
-    boolean enough = gain >= freedAtOnce() && free + gain >= wanted;
+    boolean enough = free < wanted && gain >= freedAtOnce() && free + gain >= wanted;
+    int lacking = wanted + lead() - free - gain - awaiting;
     if ((needed && empty > 0) || enough || (urgent && gain + segments.indexSegments() > 0)) {
       checkpoint();
     }
-    cleaner.setLag(urgent ? 1 : (wanted - free - gain - 1) / (LAG_RANGE * (wanted - reserve)));
+    cleaner.setLag(urgent ? 1 : (lacking - 1) / (LAG_RANGE * (wanted - reserve)));
     if (cleaner.needsCheckpoint()) {
       checkpoint();
     }
-    if (free + gain < wanted) {
+    boolean hurried = awaiting > 0 && free + gain < wanted;
+    // When space is short, the sweep goes first: it frees the waiting victims without a copy.
+    if (lacking > 0 && !(urgent && hurried)) {
       if (cleaner.start(urgent)) {
         checkpointAttempts = CHECKPOINT_ATTEMPTS;
+      } else if (urgent && cache.bufferBudget().updates() > 0) {
+        hurried = true;
       } else if (urgent && checkpointAttempts > 0 && checkpointer.idle()) {
         checkpointAttempts--;
         checkpoint();
       }
     }
+    sweeper.setHurried(hurried);
   }
 
   private void checkpoint() {

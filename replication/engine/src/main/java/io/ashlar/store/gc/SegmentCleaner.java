@@ -33,6 +33,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Garbage collection by segment cleaning: copies a victim's live blocks to the GC stream and marks
@@ -46,6 +47,10 @@ import java.util.function.Consumer;
  * <p>The first pass over a victim trusts the marks of dead blocks and the shortcuts of {@link
  * SnapshotSearch}. A block that it misses keeps the segment's live count above zero, so it is not
  * lost (I19), and an exhaustive pass then finds it.
+ *
+ * <p>While the disk buffers map updates and the marks explain a victim's live count, its blocks
+ * move without a lookup. The victim then stays live until the {@link BufferSweeper} has merged
+ * them.
  */
 public final class SegmentCleaner {
   /** Callbacks into the engine. */
@@ -87,6 +92,9 @@ public final class SegmentCleaner {
    */
   private record Use(int segment, long sequence) {}
 
+  /** A victim that is empty once the sweep has passed this position. */
+  private record Awaiting(Use use, BufferSweeper.Position position) {}
+
   private final Disk disk;
   private final PayloadPool pool;
   private final Timers timers;
@@ -95,7 +103,9 @@ public final class SegmentCleaner {
   private final LogSequence sequence;
   private final MapCache cache;
   private final LogStream stream;
+  private final BufferSweeper sweeper;
   private final Host host;
+  private final ArrayDeque<Awaiting> awaiting = new ArrayDeque<>();
   private final Chunks chunks = new Chunks();
 
   /** Victims that still had live data after a pass with shortcuts. */
@@ -124,7 +134,13 @@ public final class SegmentCleaner {
 
   private boolean secondPass;
   private boolean tookShortcut;
-  private boolean waitsForFlush;
+  private boolean urgentVictim;
+
+  /** Whether the victim's blocks may move without a lookup, and whether any has. */
+  private boolean mayBuffer;
+
+  private boolean buffered;
+  private boolean waits;
   private double lag;
   private int next;
   private int movedBlocks;
@@ -139,6 +155,7 @@ public final class SegmentCleaner {
       LogSequence sequence,
       MapCache cache,
       LogStream stream,
+      BufferSweeper sweeper,
       Host host) {
     this.disk = disk;
     this.pool = pool;
@@ -148,6 +165,7 @@ public final class SegmentCleaner {
     this.sequence = sequence;
     this.cache = cache;
     this.stream = stream;
+    this.sweeper = sweeper;
     this.host = host;
   }
 
@@ -170,6 +188,7 @@ public final class SegmentCleaner {
     if (stopped || victim >= 0) {
       return true;
     }
+    urgentVictim = urgent;
     if (indexOnly) {
       return clean(segments.selectHalfDead(), false);
     }
@@ -177,6 +196,15 @@ public final class SegmentCleaner {
     return (!host.isReclaiming() && repeatUnfinished())
         || clean(segments.selectVictim(sequence.lsn(), urgent), false)
         || (urgent && repeatUnfinished());
+  }
+
+  /** The victims that wait for the sweep. One that outlasts its lap gets an exhaustive pass. */
+  int awaiting() {
+    awaiting.removeIf(it -> !holdsLiveData(it.use.segment, it.use.sequence));
+    while (!awaiting.isEmpty() && sweeper.hasPassed(awaiting.peek().position)) {
+      unfinished.add(awaiting.remove().use);
+    }
+    return awaiting.size();
   }
 
   /** Ends the victim with its present chunk, and cleans only index segments from then on. */
@@ -227,14 +255,14 @@ public final class SegmentCleaner {
     lag = Math.clamp(next, 0, 1);
   }
 
-  /** Whether the cleaner waits for dirty index pages to be written, and need not any more. */
+  /** Whether the cleaner waits for a flush or for the sweep, and need not any more. */
   boolean mayResume() {
-    return waitsForFlush && !stopped && !mustWaitForFlush();
+    return waits && !stopped && !mustWait();
   }
 
   void resume() {
     if (mayResume()) {
-      waitsForFlush = false;
+      waits = false;
       chunks.start();
     }
   }
@@ -243,8 +271,12 @@ public final class SegmentCleaner {
    * Backpressure, which keeps the dirty pages within the space for a checkpoint. If nothing can
    * write them, the cleaner finishes its victim, which that checkpoint can then use.
    */
-  private boolean mustWaitForFlush() {
-    return cache.isTooDirty() && host.mayClearDirtyPages();
+  private boolean mustWait() {
+    if (cache.isTooDirty()) {
+      return host.mayClearDirtyPages();
+    }
+    // A full buffer would send both moves and clients' writes back to their leaves.
+    return mayBuffer && cache.bufferBudget().isOpen() && cache.bufferBudget().isNearlyFull();
   }
 
   /** After the loss of an index page, whatever remains in a cleaned segment is released. */
@@ -260,6 +292,7 @@ public final class SegmentCleaner {
     victimSequence = segments.sequence(victim);
     secondPass = again;
     tookShortcut = false;
+    buffered = false;
     segments.excludeFromGc(victim);
     summaries.read(victim, this::summaryRead);
     return true;
@@ -268,9 +301,27 @@ public final class SegmentCleaner {
   private void summaryRead(List<PlacedEntry> found, boolean exact) {
     unordered = found.iterator();
     allListed = exact;
+    mayBuffer =
+        exact
+            && !urgentVictim
+            && !isExhaustive()
+            && cache.bufferBudget().isOpen()
+            && marksAddUp(found);
     givenUp |= indexOnly && found.stream().anyMatch(it -> it.entry().isBlock());
     next = 0;
     chunks.start();
+  }
+
+  /** Otherwise, as after a crash, many of the unmarked blocks are dead. */
+  private boolean marksAddUp(List<PlacedEntry> found) {
+    long units = 0;
+    for (PlacedEntry placed : found) {
+      LogEntry entry = placed.entry();
+      if (entry.isBlock() && !isKnownDead(placed)) {
+        units += Place.liveUnits(entry.isPacked() ? entry.storedBytes() : PAGE_BYTES);
+      }
+    }
+    return units == segments.liveUnits(victim);
   }
 
   private boolean hasNextEntry() {
@@ -289,6 +340,8 @@ public final class SegmentCleaner {
     if (holdsLiveData(victim, victimSequence)) {
       if (givenUp) {
         postponed.add(new Use(victim, victimSequence));
+      } else if (buffered) {
+        awaiting.add(new Awaiting(new Use(victim, victimSequence), sweeper.afterOneLap()));
       } else if (tookShortcut) {
         unfinished.add(new Use(victim, victimSequence));
       } else if (allListed) {
@@ -324,8 +377,8 @@ public final class SegmentCleaner {
       done();
       return false;
     }
-    if (mustWaitForFlush()) {
-      waitsForFlush = true;
+    if (mustWait()) {
+      waits = true;
       return false;
     }
     CleanerPace pace = host.hasClients() ? CleanerPace.besideClients(lag) : CleanerPace.FULL;
@@ -358,8 +411,9 @@ public final class SegmentCleaner {
    * A live block.
    *
    * @param snapshot whose map holds it; 0 for the volume's
+   * @param unchecked whether it was not looked up, and may be in any map or in none
    */
-  private record LiveBlock(PlacedEntry placed, int snapshot) {
+  private record LiveBlock(PlacedEntry placed, int snapshot, boolean unchecked) {
     LogEntry entry() {
       return placed.entry();
     }
@@ -431,11 +485,24 @@ public final class SegmentCleaner {
             beginSearch(); // its snapshot was merged or has expired
           }
           stepped();
+        } else if (movesUnchecked(placed.entry())) {
+          buffered = true;
+          if (!map.buffer().supersedes(placed.entry(), place(placed))) {
+            found[index] = new LiveBlock(placed, 0, true);
+          }
+          stepped();
         } else if (placed.entry().isBlock()) {
           findBlock(map);
         } else {
           findIndexPage(map);
         }
+      }
+
+      private boolean movesUnchecked(LogEntry entry) {
+        return mayBuffer
+            && entry.kind() == EntryKind.DATA
+            && entry.snapshot() == 0
+            && cache.bufferBudget().hasRoom();
       }
 
       private void beginSearch() {
@@ -448,8 +515,9 @@ public final class SegmentCleaner {
       }
 
       private void checkBlock(VolumeMap map, Hold hold) {
+        map.mergeMoveOf(placed.entry().block()); // it may be what keeps the victim live
         if (map.place(placed.entry().block()) == place(placed)) {
-          found[index] = new LiveBlock(placed, map.snapshot());
+          found[index] = new LiveBlock(placed, map.snapshot(), false);
           holds.add(hold);
           search = null;
         } else {
@@ -517,7 +585,7 @@ public final class SegmentCleaner {
     private void holdLeaf(VolumeMap map, long block, Consumer<Hold> then) {
       MapCache.HoldCallback held = unlessFailed(then);
       if (map.isHere(block, block + 1)) {
-        cache.holdAtOnce(map, block, block + 1, MapCache.Need.READ, held);
+        cache.holdAtOnce(map, block, block + 1, MapCache.Need.MERGE, held);
         return;
       }
       host.admitLookup(endTurn ->
@@ -525,7 +593,7 @@ public final class SegmentCleaner {
               map,
               block,
               block + 1,
-              MapCache.Need.READ,
+              MapCache.Need.MERGE,
               hold -> {
                 endTurn.run();
                 held.done(hold);
@@ -590,7 +658,9 @@ public final class SegmentCleaner {
       outstanding = 1;
       int from = 0;
       for (int i = 1; i <= blocks.size(); i++) {
-        if (i == blocks.size() || replicaOf(i) != replicaOf(from)) {
+        if (i == blocks.size()
+            || replicaOf(i) != replicaOf(from)
+            || blocks.get(i).unchecked != blocks.get(from).unchecked) {
           append(from, i);
           from = i;
         }
@@ -607,17 +677,22 @@ public final class SegmentCleaner {
       if (replica == null) {
         return;
       }
-      LogEntry[] moved = new LogEntry[end - from];
-      int[] sources = new int[end - from];
-      long[] places = new long[end - from];
-      for (int i = from; i < end; i++) {
-        moved[i - from] = movedEntry(i);
-        sources[i - from] = reads.at(i);
-        places[i - from] = place(blocks.get(i).placed);
+      // A corrupt block needs its map, so an unchecked one is left to the exhaustive pass.
+      boolean unchecked = blocks.get(from).unchecked;
+      int[] indexes =
+          IntStream.range(from, end)
+              .filter(i -> !unchecked || reads.intact(i, blocks.get(i).entry().crc()))
+              .toArray();
+      if (indexes.length == 0) {
+        return;
       }
+      LogEntry[] moved = Arrays.stream(indexes).mapToObj(this::movedEntry).toArray(LogEntry[]::new);
+      int[] sources = Arrays.stream(indexes).map(reads::at).toArray();
+      long[] places = Arrays.stream(indexes).mapToLong(i -> place(blocks.get(i).placed)).toArray();
       outstanding++;
       stream.submit(
           new Append(replica, moved, sources, places, reads.bytes().retain(), 0, this::moved)
+              .unchecked(unchecked)
               .causedBy(WriteCause.GC));
     }
 

@@ -42,6 +42,7 @@ public final class Append {
   private final Done done;
   private Hold hold;
   private WriteCause cause = WriteCause.LOG;
+  private boolean unchecked;
   private int next;
 
   public Append(
@@ -107,6 +108,16 @@ public final class Append {
   public Append causedBy(WriteCause next) {
     cause = next;
     return this;
+  }
+
+  /** Marks moves whose blocks were not looked up. They go to the replica's update buffer. */
+  public Append unchecked(boolean value) {
+    unchecked = value;
+    return this;
+  }
+
+  public boolean isUnchecked() {
+    return unchecked;
   }
 
   WriteCause cause() {

@@ -67,6 +67,7 @@ public final class IndexLog {
   private Optional<FrozenMaps> checkpoint = Optional.empty();
   private Consumer<ByteBuffer> record;
   private int recordLeft;
+  private int runBytes;
   private int piecePages;
   private PiecesDone recordDone;
   private List<CheckpointPiece> pieces = List.of();
@@ -126,25 +127,16 @@ public final class IndexLog {
     pump();
   }
 
-  public void write(ByteBuffer checkpointRecord, PiecesDone done) {
-    write(
-        checkpointRecord.remaining(),
-        piece -> {
-          int length = piece.remaining();
-          piece.put(checkpointRecord.slice(checkpointRecord.position(), length));
-          checkpointRecord.position(checkpointRecord.position() + length);
-        },
-        done);
-  }
-
   /**
    * Writes a record without holding all of it in memory.
    *
+   * @param runBytes follow the record in pieces of their own, so that damage to them spares it
    * @param source fills a buffer with the next bytes
    */
-  public void write(int lengthBytes, Consumer<ByteBuffer> source, PiecesDone done) {
+  public void write(int lengthBytes, int runBytes, Consumer<ByteBuffer> source, PiecesDone done) {
     record = source;
-    recordLeft = lengthBytes;
+    recordLeft = Math.addExact(lengthBytes, runBytes);
+    this.runBytes = runBytes;
     int wanted = Format.pages(recordLeft / PIECES_WANTED);
     piecePages = Math.clamp(wanted, PIECE_PAGES, PIECE_PAGES_MAX);
     recordDone = done;
@@ -297,11 +289,12 @@ public final class IndexLog {
       return;
     }
     int pages = 1;
-    int pagesLeft = (recordLeft + PAGE_BYTES - 1) >>> Format.PAGE_SHIFT;
+    int partLeft = recordLeft > runBytes ? recordLeft - runBytes : recordLeft;
+    int pagesLeft = (partLeft + PAGE_BYTES - 1) >>> Format.PAGE_SHIFT;
     while (pages < Math.min(piecePages, pagesLeft) && writer.fits(1, pages + 1)) {
       pages++;
     }
-    int length = Math.min(recordLeft, pages * PAGE_BYTES);
+    int length = Math.min(partLeft, pages * PAGE_BYTES);
     int payloadPages = pages;
     Payload content = pool.lease(length);
     record.accept(content.view(0, length));

@@ -18,8 +18,12 @@ final class DirtyPages {
   private final NodeStore store;
   private final CacheBudget share;
   private final ReplayCost replay;
+  private final BufferBudget buffer;
   private CacheBudget budget;
   private boolean large;
+
+  /** Set during changes that a replay would leave in the buffer. */
+  private boolean outsideReplay;
 
   private final PageList dirtyLeaves = new PageList(PageList.DIRTY);
   private final PageList dirtyMids = new PageList(PageList.DIRTY);
@@ -29,7 +33,8 @@ final class DirtyPages {
   /** Interior pages with a dirty leaf. They cannot be evicted, and a checkpoint writes them. */
   private int parents;
 
-  DirtyPages(NodeStore store, CacheBudget share, ReplayCost replay) {
+  DirtyPages(NodeStore store, CacheBudget share, ReplayCost replay, BufferBudget buffer) {
+    this.buffer = buffer;
     this.store = store;
     this.share = share;
     this.replay = replay;
@@ -41,6 +46,18 @@ final class DirtyPages {
       large = true;
       budget = share.forDirtyPagesOfLargeDisk();
     }
+  }
+
+  /** The size of the dirty leaves' slots. */
+  long leafBytes() {
+    return dirtyLeaves.bytes();
+  }
+
+  /** Returns the previous setting. */
+  boolean setOutsideReplay(boolean outside) {
+    boolean before = outsideReplay;
+    outsideReplay = outside;
+    return before;
   }
 
   long dirtyInteriorBytes() {
@@ -66,6 +83,17 @@ final class DirtyPages {
 
   /** Marks a page dirty. Must be called before each change. */
   void markDirty(Node node) {
+    if (!outsideReplay && !buffer.isReplayExact()) {
+      replay.changedInexactly(node);
+    }
+    if (node.missed) {
+      node.missed = false;
+      buffer.missed();
+    }
+    list(node);
+  }
+
+  private void list(Node node) {
     preserve(node);
     if (!node.dirty) {
       node.dirty = true;
@@ -73,8 +101,13 @@ final class DirtyPages {
       if (node instanceof Leaf leaf && leaf.mid.dirtyLeaves++ == 0) {
         parents++;
       }
-      replay.dirtied(node);
-      if (replay.isTooHigh() || manyDirtyLeaves() || areManyMids(dirtyMids.size())) {
+      if (buffer.isReplayExact()) {
+        replay.dirtied(node);
+      }
+      if (replay.isTooHigh()
+          || buffer.wantsCheckpoint()
+          || manyDirtyLeaves()
+          || areManyMids(dirtyMids.size())) {
         store.cleaningNeeded();
       }
     }
@@ -82,7 +115,9 @@ final class DirtyPages {
 
   /** A fixed reserve must hold the flushed leaves too, in case a replay cannot adopt them. */
   boolean wantsCheckpoint() {
-    return replay.isTooHigh() || (!large && leavesCleaned > budget.leavesMax());
+    return replay.isTooHigh()
+        || buffer.wantsCheckpoint()
+        || (!large && leavesCleaned > budget.leavesMax());
   }
 
   void markClean(Node node) {
@@ -130,8 +165,10 @@ final class DirtyPages {
       NodeWrite write = NodeWrite.ofMemory(node, into);
       markClean(node);
       node.writing = true;
-      leavesCleaned += node.isLeaf() ? 1 : 0;
-      replay.flushed(write);
+      if (buffer.isReplayExact()) {
+        leavesCleaned += node.isLeaf() ? 1 : 0;
+        replay.flushed(write);
+      }
       writes.add(write);
     }
   }
@@ -157,7 +194,7 @@ final class DirtyPages {
   private void setWord(Node node, long word, boolean ofCheckpoint) {
     if (node instanceof Leaf leaf && !ofCheckpoint) {
       // A checkpoint patches its own image of the parent instead of dirtying it.
-      markDirty(leaf.mid);
+      list(leaf.mid);
     }
     node.setWord(word);
   }
@@ -165,10 +202,11 @@ final class DirtyPages {
   FrozenMaps freeze(Iterable<VolumeMap> maps, FrozenMaps.LiveTable live) {
     check(checkpoint.isEmpty(), "A checkpoint is already running");
     for (Node leaf = dirtyLeaves.oldest(); leaf != null; leaf = dirtyLeaves.after(leaf)) {
-      markDirty(((Leaf) leaf).mid);
+      list(((Leaf) leaf).mid);
     }
     leavesCleaned = 0;
     replay.checkpointStarted();
+    buffer.checkpointStarted();
     FrozenMaps frozen = new FrozenMaps(maps, live);
     takeAll(dirtyLeaves, frozen);
     takeAll(dirtyMids, frozen);
@@ -187,6 +225,7 @@ final class DirtyPages {
   }
 
   void thawed() {
+    buffer.checkpointDurable();
     checkpoint = Optional.empty();
   }
 

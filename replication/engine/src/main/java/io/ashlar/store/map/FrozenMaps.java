@@ -44,10 +44,10 @@ public final class FrozenMaps {
           new FrozenMap(
               map.replica(),
               map.snapshot(),
-              map.mappedBlocks(),
+              map.mergedBlocks(),
               map.highestVersion(),
               map.letGo(),
-              map.storedUnits(),
+              map.mergedUnits(),
               map.sealed(),
               shards));
     }

@@ -1,5 +1,6 @@
 package io.ashlar.store.map;
 
+import io.ashlar.store.map.ColumnCodec.Column;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,6 +16,11 @@ final class InteriorPage extends Node {
   static final int SLOT_BYTES = LEAVES * ENTRY_BYTES;
 
   private static final int GROUP = 16;
+  private static final List<Column> COLUMNS =
+      List.of(
+          new Column(0, ENTRY_BYTES, Long.BYTES, LEAVES),
+          new Column(Long.BYTES, ENTRY_BYTES, Integer.BYTES, LEAVES),
+          new Column(Long.BYTES + Integer.BYTES, ENTRY_BYTES, Integer.BYTES, LEAVES));
 
   final Shard shard;
   final int index;
@@ -122,6 +128,11 @@ final class InteriorPage extends Node {
   @Override
   void setWord(long word) {
     shard.setWord(index, word);
+  }
+
+  @Override
+  List<Column> columns() {
+    return COLUMNS;
   }
 
   List<Leaf> cachedLeaves() {

@@ -27,6 +27,14 @@ public interface Keeper {
    */
   VolumeMap keeperOf(long version, long by);
 
+  /**
+   * The keeper for a buffered write. It selects among the snapshots that existed when the write was
+   * applied, which the write's version shows.
+   */
+  default Keeper forBufferedWrites() {
+    return this;
+  }
+
   /** Whether snapshots also retain replaced tombstones, as those of a linked clone must. */
   default boolean keepsTombstones() {
     return false;

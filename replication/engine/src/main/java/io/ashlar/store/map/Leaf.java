@@ -5,7 +5,9 @@ import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
 import io.ashlar.block.BlockSeal;
 import io.ashlar.block.Codec;
+import io.ashlar.store.map.ColumnCodec.Column;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The leaf index page of one extent: 64 versions, disk pages and checksums. Once a block is encoded
@@ -35,6 +37,17 @@ final class Leaf extends Node {
   private static final int UNIT_MASK = 0xff;
   private static final int CODEC_MASK = 0xf;
   private static final byte[] EMPTY = new byte[WIDE_SLOT_BYTES];
+
+  private static final List<Column> WIDE_COLUMNS =
+      List.of(
+          new Column(0, Long.BYTES, Long.BYTES, EXTENT_BLOCKS),
+          new Column(PAGES, Integer.BYTES, Integer.BYTES, EXTENT_BLOCKS),
+          new Column(CRCS, Integer.BYTES, Integer.BYTES, EXTENT_BLOCKS, true),
+          new Column(DETAILS, Integer.BYTES, Integer.BYTES, EXTENT_BLOCKS),
+          new Column(KEYS, Integer.BYTES, Integer.BYTES, EXTENT_BLOCKS),
+          new Column(TAGS, 16, Long.BYTES, EXTENT_BLOCKS, true),
+          new Column(TAGS + Long.BYTES, 16, Long.BYTES, EXTENT_BLOCKS, true));
+  private static final List<Column> COLUMNS = List.copyOf(WIDE_COLUMNS.subList(0, 3));
 
   final InteriorPage mid;
   final int index;
@@ -232,6 +245,28 @@ final class Leaf extends Node {
   @Override
   void setWord(long word) {
     mid.setWord(index, word);
+  }
+
+  @Override
+  List<Column> columns() {
+    return wide() ? WIDE_COLUMNS : COLUMNS;
+  }
+
+  @Override
+  int pack(ByteBuffer into, int start) {
+    int at = super.pack(into, start);
+    boolean far = (regionLow | regionHigh) != 0;
+    into.put(at, (byte) (far ? 1 : 0)).putLong(at + 1, regionLow).putLong(at + 9, regionHigh);
+    return at + (far ? 17 : 1);
+  }
+
+  @Override
+  int unpack(ByteBuffer from, int start) {
+    int at = super.unpack(from, start);
+    boolean far = from.get(at) != 0;
+    regionLow = far ? from.getLong(at + 1) : 0;
+    regionHigh = far ? from.getLong(at + 9) : 0;
+    return at + (far ? 17 : 1);
   }
 
   /** Whether encoding it leaves out tombstones, because they have expired. */

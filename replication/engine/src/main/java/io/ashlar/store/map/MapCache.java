@@ -26,7 +26,11 @@ public final class MapCache {
     /** Update extent versions; needs only interior pages. */
     RAISE,
     /** Read interior pages. */
-    ABOVE
+    ABOVE,
+    /** Like {@link #READ}, after a merge of all buffered updates in the volume's map. */
+    MERGE,
+    /** Like {@link #MERGE}, for the sweep, whose leaves are not worth keeping. */
+    SWEEP
   }
 
   /** Receives a hold that the caller must release, or null after {@link MapCache#fail}. */
@@ -43,6 +47,8 @@ public final class MapCache {
   private final DirtyPages dirty;
   private final ResidentPages resident;
   private final PageLoader loader;
+  private final BufferBudget buffer;
+  private final CompactPages compact;
   private final ArrayDeque<PinRequest> waiting = new ArrayDeque<>();
   private long lookups;
 
@@ -50,9 +56,11 @@ public final class MapCache {
   public MapCache(NodeStore store, long budgetBytes, NodeBudget node) {
     this.store = store;
     this.budget = CacheBudget.of(budgetBytes);
-    this.replay = new ReplayCost(budget, node);
-    this.dirty = new DirtyPages(store, budget, replay);
-    this.resident = new ResidentPages(budget, dirty, node);
+    this.buffer = new BufferBudget(budget);
+    this.replay = new ReplayCost(budget, buffer, node);
+    this.dirty = new DirtyPages(store, budget, replay, buffer);
+    this.compact = new CompactPages(store, node);
+    this.resident = new ResidentPages(budget, dirty, compact, buffer, node);
     this.loader = new PageLoader(store, resident, new ReadAhead(budget), replay);
   }
 
@@ -60,7 +68,32 @@ public final class MapCache {
     return store;
   }
 
-  /** Bytes of cached index pages. */
+  public BufferBudget bufferBudget() {
+    return buffer;
+  }
+
+  ReplayCost replayCost() {
+    return replay;
+  }
+
+  /** Runs a change of leaves that a replay would leave in the buffer. */
+  void outsideReplay(Runnable change) {
+    boolean before = dirty.setOutsideReplay(true);
+    change.run();
+    dirty.setOutsideReplay(before);
+  }
+
+  /** The disk's own share of the cache. */
+  public long shareBytes() {
+    return budget.bytes();
+  }
+
+  /** The extents that one step of the sweep merges, so that their leaves fit among the dirty. */
+  public int sweepExtents() {
+    return Math.clamp(budget.leavesMax() / 4, 4, InteriorPage.LEAVES);
+  }
+
+  /** Bytes of cached index pages and buffered updates. */
   public long usedBytes() {
     return resident.usedBytes();
   }
@@ -86,7 +119,9 @@ public final class MapCache {
 
   /** The index bytes that a checkpoint would write after a crash now. */
   public long unsavedBytes() {
-    return dirty.dirtyBytes() + replay.bytes() * PageCodec.LEAF_BYTES_MAX_OF_SLOT / 16;
+    return dirty.dirtyBytes()
+        + replay.bytes() * PageCodec.LEAF_BYTES_MAX_OF_SLOT / 16
+        + replay.bufferBytes();
   }
 
   /** The part of {@link #dirtyBytes} that random writes soon dirty again. */
@@ -106,7 +141,7 @@ public final class MapCache {
 
   /** An upper bound on the index bytes that a checkpoint would write now. */
   public long dirtyBytes() {
-    return dirty.dirtyBytes();
+    return dirty.dirtyBytes() + buffer.storedBytes();
   }
 
   /** Drops all waiters without calling them. */
@@ -126,7 +161,8 @@ public final class MapCache {
 
   /**
    * Loads and pins the index pages of a block range. Calls back inside the call on a cache hit.
-   * Writers wait while too many pages are dirty (backpressure).
+   * Writers wait while too many pages are dirty (backpressure), and so do readers that need a
+   * merge.
    *
    * @param version the version for {@link VolumeMap#assign}; otherwise unused
    */
@@ -137,7 +173,7 @@ public final class MapCache {
     if (need == Need.READ || need == Need.WRITE) {
       lookups += endBlock - firstBlock;
     }
-    if (need != Need.READ && (!waiting.isEmpty() || dirty.tooDirty())) {
+    if ((!waiting.isEmpty() || dirty.tooDirty()) && (need != Need.READ || request.needsMerge())) {
       waiting.add(request);
       store.cleaningNeeded();
     } else {
@@ -268,6 +304,10 @@ public final class MapCache {
     return loader.loadInterior(map, extent);
   }
 
+  void loseInterior(VolumeMap map, long number, long version) {
+    loader.loseInterior(map, number, version);
+  }
+
   void remove(Node node) {
     resident.remove(node);
   }
@@ -304,7 +344,11 @@ public final class MapCache {
 
   /** Completes a page write and updates the parent's reference. */
   public void written(NodeWrite write, long word) {
+    if (!write.node().dead) {
+      compact.remove(write.node().word());
+    }
     dirty.written(write, word);
+    resident.demoteIfUnused(write.node());
     resident.evict();
     admitWaiting();
   }

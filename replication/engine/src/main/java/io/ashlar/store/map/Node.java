@@ -2,6 +2,7 @@ package io.ashlar.store.map;
 
 import io.ashlar.model.Address;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * A cached index page, with its content in an off-heap slot. Loop thread only.
@@ -28,6 +29,15 @@ abstract class Node {
   boolean dead;
   boolean writing;
   byte[] frozen;
+
+  /** Whether anything but the sweep has needed it. Only such a page is kept in compact form. */
+  boolean used;
+
+  /** Whether it was read from the disk, and has not changed since. */
+  boolean missed;
+
+  /** The checkpoint interval in which {@link ReplayCost} has counted it. */
+  int countedIn;
 
   // Links for the LRU and dirty PageLists. Arrays would add half to the heap of a cached page.
   Node usedBefore;
@@ -65,6 +75,26 @@ abstract class Node {
   abstract long word();
 
   abstract void setWord(long word);
+
+  abstract List<ColumnCodec.Column> columns();
+
+  /** Writes the compact form at an offset, and returns the offset behind it. */
+  int pack(ByteBuffer into, int start) {
+    int at = start;
+    for (ColumnCodec.Column column : columns()) {
+      at = ColumnCodec.pack(column, memory, base, into, at);
+    }
+    return at;
+  }
+
+  /** The inverse of {@link #pack}. */
+  int unpack(ByteBuffer from, int start) {
+    int at = start;
+    for (ColumnCodec.Column column : columns()) {
+      at = ColumnCodec.unpack(column, from, at, memory, base);
+    }
+    return at;
+  }
 
   /** Whether its stored copy is current and no operation uses it. */
   final boolean isEvictable() {

@@ -55,6 +55,16 @@ public interface NodeStore {
   /** Requests a flush of dirty pages ({@link MapCache#takeToClean}). */
   void cleaningNeeded();
 
+  /** The sequence of the segment that holds this index page. */
+  long sequenceOf(long word);
+
+  /**
+   * The {@link UpdateBuffer} has grown.
+   *
+   * @param crowded whether one of its runs should be merged before its turn
+   */
+  void updateBuffered(boolean crowded);
+
   /** Reports a corrupt index page. */
   void nodeLost(LostNode node);
 }

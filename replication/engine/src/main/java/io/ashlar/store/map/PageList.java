@@ -84,6 +84,15 @@ final class PageList {
     bytes -= node.slotBytes();
   }
 
+  /** Makes the page the next to be evicted. */
+  void demote(Node node) {
+    remove(node);
+    link(node, oldest);
+    link(null, node);
+    size++;
+    bytes += node.slotBytes();
+  }
+
   void touch(Node node) {
     if (node != newest) {
       remove(node);

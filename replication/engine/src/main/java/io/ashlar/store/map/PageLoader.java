@@ -46,6 +46,12 @@ final class PageLoader {
     return waiters;
   }
 
+  /** The page if it is expanded or can be without a read, otherwise null. */
+  Node cached(PageKey key) {
+    Node page = key.page();
+    return page == null && resident.isCompact(key) ? resident.expand(key) : page;
+  }
+
   void load(PageKey key, long word, PinRequest waiter) {
     if (!loading.containsKey(key) && !(key.leaf() && readWithFollowing(key))) {
       begin(key);
@@ -81,7 +87,10 @@ final class PageLoader {
 
   /** Starts to read stored leaves whose interior pages are cached, joining nearby ones. */
   void readTogether(List<PageKey> leaves) {
-    List<PageKey> keys = leaves.stream().filter(key -> !loading.containsKey(key)).toList();
+    List<PageKey> keys =
+        leaves.stream()
+            .filter(key -> !loading.containsKey(key) && !resident.isCompact(key))
+            .toList();
     long[] words = keys.stream().mapToLong(key -> key.map().leafWord(key.number())).toArray();
     keys.forEach(this::begin);
     store.readNodes(words, (i, bytes) -> readDone(keys.get(i), words[i], bytes));
@@ -100,10 +109,7 @@ final class PageLoader {
       waiters.forEach(PinRequest::loaded);
       return;
     }
-    Node node =
-        key.leaf()
-            ? resident.newLeaf(key.map(), key.number())
-            : resident.newInterior(key.map(), midExtent(key.number()));
+    Node node = resident.newPage(key);
     install(key, word, node, bytes);
     node.pins++;
     resident.evict();
@@ -146,7 +152,7 @@ final class PageLoader {
   /** Returns the leaf, creating it or reading it with blocking I/O if needed. */
   Leaf loadLeaf(VolumeMap map, long extent) {
     InteriorPage mid = map.mid(extent) != null ? map.mid(extent) : loadInterior(map, extent);
-    Leaf leaf = mid.leaf(VolumeMap.indexInMid(extent));
+    Leaf leaf = (Leaf) cached(new PageKey(map, true, extent));
     if (leaf != null) {
       return leaf;
     }
@@ -164,7 +170,7 @@ final class PageLoader {
   }
 
   InteriorPage loadInterior(VolumeMap map, long extent) {
-    InteriorPage mid = map.mid(extent);
+    InteriorPage mid = (InteriorPage) cached(new PageKey(map, false, VolumeMap.midOf(extent)));
     if (mid != null) {
       return mid;
     }
@@ -174,10 +180,18 @@ final class PageLoader {
       readNow(new PageKey(map, false, extent >>> InteriorPage.LEAVES_SHIFT), word, mid);
     } else {
       boolean tombstones = word == NodeWord.TOMBSTONES;
-      mid.fill(tombstones ? map.midVersion(extent) : 0, word);
+      mid.fill(tombstones ? map.storedMidVersion(extent) : 0, word);
     }
     resident.evictExcept(mid);
     return mid;
+  }
+
+  /** Treats an interior page that is not cached as corrupt, and raises its version first. */
+  void loseInterior(VolumeMap map, long number, long version) {
+    PageKey key = new PageKey(map, false, number);
+    InteriorPage mid = resident.newInterior(map, key.extent());
+    mid.shard.setVersion(mid.index, Math.max(version, mid.shard.version(mid.index)));
+    markLost(key, key.word(), mid);
   }
 
   private void install(PageKey key, long word, Node node, ByteBuffer bytes) {
@@ -187,6 +201,7 @@ final class PageLoader {
     if (bytes == null || !decode(bytes, node)) {
       markLost(key, word, node);
     }
+    node.missed = node.isLeaf();
   }
 
   /** Prefetches with blocking I/O, during recovery. */
@@ -221,13 +236,6 @@ final class PageLoader {
     long[] words = wanted.values().stream().mapToLong(Long::longValue).toArray();
     store.readNodesNow(
         words,
-        (index, bytes) -> {
-          PageKey key = keys[index];
-          Node node =
-              key.leaf()
-                  ? resident.newLeaf(key.map(), key.number())
-                  : resident.newInterior(key.map(), midExtent(key.number()));
-          install(key, words[index], node, bytes);
-        });
+        (index, bytes) -> install(keys[index], words[index], resident.newPage(keys[index]), bytes));
   }
 }

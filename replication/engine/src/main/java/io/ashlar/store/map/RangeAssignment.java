@@ -84,7 +84,7 @@ record RangeAssignment(VolumeMap map, MapCache cache, Keeper keeper, long versio
       return;
     }
     if (word == NodeWord.TOMBSTONES) {
-      keeper.retainTombstones(first, end, map.midVersion(extent), version);
+      keeper.retainTombstones(first, end, map.storedMidVersion(extent), version);
     }
     long number = VolumeMap.midOf(extent);
     map.reclaimSubtree(false, number, word);

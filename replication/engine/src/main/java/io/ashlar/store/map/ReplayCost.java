@@ -1,5 +1,6 @@
 package io.ashlar.store.map;
 
+import io.ashlar.block.BlockSeal;
 import io.ashlar.budget.NodeBudget;
 import java.util.HashSet;
 import java.util.Set;
@@ -22,6 +23,21 @@ final class ReplayCost {
   private static final int SAMPLES_MIN = 64;
   private static final int SAMPLES_MAX = 8192;
 
+  /** The rate at which a cloud disk delivers a checkpoint's runs. */
+  private static final long NANOS_PER_RUN_BYTE = 8;
+
+  /** The buffer may always grow by this much in a replay. */
+  private static final long UPDATE_BYTES_MIN = 2 << 20;
+
+  private final BufferBudget buffer;
+  private final long inexactBytesMax;
+  private int interval = 1;
+
+  /** The size of the buffer at the last checkpoint, and what a replay would add to it. */
+  private long runBytes;
+
+  private long updateBytes;
+
   private final NodeBudget clock;
   private final long bytesMax;
   private final Set<PageKey> flushedMids = new HashSet<>();
@@ -33,7 +49,9 @@ final class ReplayCost {
   private long busyNanos;
   private int samples;
 
-  ReplayCost(CacheBudget budget, NodeBudget clock) {
+  ReplayCost(CacheBudget budget, BufferBudget buffer, NodeBudget clock) {
+    this.buffer = buffer;
+    this.inexactBytesMax = Math.max(BYTES_MIN, budget.forDirtyPages().leafBytesMax() / 2);
     this.clock = clock;
     this.bytesMax = Math.clamp(budget.leafBytesMax(), BYTES_MIN, BYTES_MAX);
   }
@@ -44,7 +62,35 @@ final class ReplayCost {
   }
 
   boolean isTooHigh() {
-    return bytes > bytesMax || (reads > READS_MIN && reads * pageNanos() > READ_NANOS_MAX);
+    long readNanos = reads * pageNanos() + runBytes * NANOS_PER_RUN_BYTE;
+    return bytes > (buffer.isReplayExact() ? bytesMax : inexactBytesMax)
+        || (reads > READS_MIN && readNanos > READ_NANOS_MAX)
+        || updateBytes > Math.max(UPDATE_BYTES_MIN, buffer.bytesMax());
+  }
+
+  /** The size of the buffer after a replay. */
+  long bufferBytes() {
+    return runBytes + updateBytes;
+  }
+
+  /** The log has an update that a replay would buffer. */
+  void buffered(BlockSeal seal) {
+    updateBytes += (seal == null || seal.keyId() == 0 ? 1L : 2L) * UpdateRun.ROW_BYTES;
+  }
+
+  /**
+   * Counts a page that a replay would change too. With a buffer, it merges at other times, so it
+   * cannot count on adopting a flushed copy, and the page stays dirty.
+   */
+  void changedInexactly(Node page) {
+    if (page.countedIn != interval) {
+      page.countedIn = interval;
+      dirtied(page);
+      bytes += page.slotBytes();
+      if (page instanceof Leaf leaf) {
+        changedInexactly(leaf.mid);
+      }
+    }
   }
 
   private long pageNanos() {
@@ -66,6 +112,9 @@ final class ReplayCost {
   }
 
   void checkpointStarted() {
+    interval++;
+    runBytes = buffer.storedBytes();
+    updateBytes = 0;
     flushedMids.clear();
     bytes = 0;
     reads = 0;

@@ -4,12 +4,19 @@ import io.ashlar.budget.NodeBudget;
 import java.util.List;
 
 /**
- * Allocates off-heap slots for index pages and evicts the least recently used. Invariant: a page
- * that is pinned, dirty or being written is never evicted, nor is its parent. Loop thread only.
+ * Allocates off-heap slots for expanded index pages, and evicts the least recently used to the
+ * {@link CompactPages}. Invariant: a page that is pinned, dirty or being written is never evicted,
+ * nor is its parent. Loop thread only.
  */
 final class ResidentPages {
 
   private static final int EVICTION_TRIES = 64;
+
+  /** In a full cache, clean pages stay expanded in this fraction of it. */
+  private static final int EXPANDED_FRACTION = 16;
+
+  /** Each expanded page is an object, and many of them lengthen full collections. */
+  private static final long EXPANDED_BYTES_MAX = 256 << 20;
 
   private final CacheBudget budget;
   private final DirtyPages dirty;
@@ -18,10 +25,22 @@ final class ResidentPages {
   private final SlabAllocator leafSlots;
   private final SlabAllocator wideSlots;
   private final SlabAllocator midSlots;
+  private final CompactPages compact;
+  private final BufferBudget buffer;
+
+  /** Also has the snapshots' interior pages, which are sparse, and small in compact form. */
   private final PageList leaves = new PageList(PageList.BY_USE);
+
   private final PageList mids = new PageList(PageList.BY_USE);
 
-  ResidentPages(CacheBudget budget, DirtyPages dirty, NodeBudget shared) {
+  ResidentPages(
+      CacheBudget budget,
+      DirtyPages dirty,
+      CompactPages compact,
+      BufferBudget buffer,
+      NodeBudget shared) {
+    this.compact = compact;
+    this.buffer = buffer;
     this.shared = shared;
     this.leafSlots = new SlabAllocator(Leaf.SLOT_BYTES, shared);
     this.wideSlots = new SlabAllocator(Leaf.WIDE_SLOT_BYTES, shared);
@@ -31,12 +50,24 @@ final class ResidentPages {
   }
 
   void touch(Node node) {
-    (node.isLeaf() ? leaves : mids).touch(node);
+    node.used = true;
+    listOf(node).touch(node);
   }
 
-  /** Bytes of cached index pages. */
+  /** Lets a page that only the sweep has needed go first. */
+  void demoteIfUnused(Node node) {
+    if (node.isLeaf() && !node.used && !node.dead) {
+      leaves.demote(node);
+    }
+  }
+
+  private PageList listOf(Node node) {
+    return node.isLeaf() || node.map.snapshot() != 0 ? leaves : mids;
+  }
+
+  /** Bytes of cached index pages and buffered updates. */
   long usedBytes() {
-    return leaves.bytes() + mids.bytes();
+    return leaves.bytes() + mids.bytes() + compact.usedBytes() + buffer.heapBytes();
   }
 
   /** The disk's share, or more while other disks do not use theirs. */
@@ -49,6 +80,28 @@ final class ResidentPages {
 
   void abandon() {
     List.of(leafSlots, wideSlots, midSlots).forEach(SlabAllocator::abandon);
+    compact.abandon();
+  }
+
+  boolean isCompact(PageKey key) {
+    return NodeWord.isNode(key.word()) && compact.contains(key.word());
+  }
+
+  /** Expands a page that {@link #isCompact}. A leaf's interior page must be expanded. */
+  Node expand(PageKey key) {
+    long word = key.word();
+    Node node = newPage(key);
+    if (node instanceof Leaf leaf && compact.isWide(word)) {
+      widen(leaf);
+    }
+    compact.expand(word, node);
+    node.used = true;
+    evictExcept(node);
+    return node;
+  }
+
+  Node newPage(PageKey key) {
+    return key.leaf() ? newLeaf(key.map(), key.number()) : newInterior(key.map(), key.extent());
   }
 
   Leaf newLeaf(VolumeMap map, long extent) {
@@ -65,7 +118,7 @@ final class ResidentPages {
     InteriorPage mid = new InteriorPage(map, shard, VolumeMap.indexInShard(number));
     midSlots.allocate(mid);
     shard.attach(mid);
-    mids.add(mid);
+    listOf(mid).add(mid);
     return mid;
   }
 
@@ -79,24 +132,55 @@ final class ResidentPages {
     evict(EVICTION_TRIES);
   }
 
-  /** An interior page serves 256 leaves, so those go first until they have half of the cache. */
   void evict(int tries) {
     long guaranteed = shared.guaranteedCacheBytes(budget.bytes());
     int blocked = 0;
-    for (int i = 0; i < tries && usedBytes() > guaranteed && shared.spareCacheBytes() < 0; i++) {
-      boolean otherKind = blocked % 4 == 3; // all pages of one kind may be dirty
-      PageList chain =
-          leaves.size() == 0 || (mids.bytes() > leaves.bytes()) != otherKind ? mids : leaves;
-      Node node = chain.oldest();
-      if (!tryEvict(node)) {
-        chain.touch(node);
+    for (int i = 0; i < tries; i++) {
+      boolean full = usedBytes() > guaranteed && shared.spareCacheBytes() < 0;
+      if (!full && cleanExpandedBytes() <= EXPANDED_BYTES_MAX) {
+        return;
+      }
+      boolean otherKind = blocked % 4 == 3; // all pages of one kind may be dirty or pinned
+      if (full && !compact.isEmpty() && (blocked % 8 == 7 || !hasSpareExpanded())) {
+        compact.evictOldest();
+      } else if (!evictExpanded(otherKind)) {
         blocked++;
       }
     }
   }
 
+  private long cleanExpandedBytes() {
+    return leaves.bytes() - dirty.leafBytes();
+  }
+
+  private boolean hasSpareExpanded() {
+    return cleanExpandedBytes() > usedBytes() / EXPANDED_FRACTION || hasManyMids();
+  }
+
+  /** A volume's interior page serves 256 leaves, so those go first while they have more memory. */
+  private boolean hasManyMids() {
+    return mids.bytes() > leaves.bytes() + compact.usedBytes();
+  }
+
+  private boolean evictExpanded(boolean otherKind) {
+    PageList chain = leaves.size() == 0 || hasManyMids() != otherKind ? mids : leaves;
+    Node node = chain.oldest();
+    if (node == null) {
+      return false;
+    }
+    if (!tryEvict(node, true)) {
+      chain.touch(node);
+      return false;
+    }
+    return true;
+  }
+
   /** Evicts a page together with its leaves, or else nothing. */
   boolean tryEvict(Node node) {
+    return tryEvict(node, false);
+  }
+
+  private boolean tryEvict(Node node, boolean keep) {
     if (!node.isEvictable()) {
       return false;
     }
@@ -105,10 +189,17 @@ final class ResidentPages {
       if (!children.stream().allMatch(Node::isEvictable)) {
         return false;
       }
-      children.forEach(this::remove);
+      children.forEach(leaf -> evictClean(leaf, keep));
+    }
+    evictClean(node, keep);
+    return true;
+  }
+
+  private void evictClean(Node node, boolean keep) {
+    if (keep && (node.used || !node.isLeaf()) && NodeWord.isNode(node.word())) {
+      compact.add(node);
     }
     remove(node);
-    return true;
   }
 
   /** Removes a page from the cache, saving its image if the running checkpoint needs it. */
@@ -125,7 +216,7 @@ final class ResidentPages {
     } else {
       InteriorPage mid = (InteriorPage) node;
       mid.shard.detach(mid);
-      mids.remove(mid);
+      listOf(mid).remove(mid);
       midSlots.free(mid.slot);
     }
   }

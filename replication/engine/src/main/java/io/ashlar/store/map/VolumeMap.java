@@ -17,8 +17,9 @@ import java.util.TreeMap;
 /**
  * The block map of a volume or snapshot: a three-level radix tree of {@link Shard}, {@link
  * InteriorPage} and {@link Leaf}. Replaced blocks move to the map that the {@link Keeper} selects.
- * Invariant: it reflects exactly the applied log entries. Callers pin the pages they use ({@link
- * MapCache#hold}). Loop thread only.
+ * Invariant: its public methods reflect exactly the applied log entries, including those in the
+ * {@link UpdateBuffer} (I43); only the counts of blocks and bytes are estimates until the merge.
+ * Callers pin the pages they use ({@link MapCache#hold}). Loop thread only.
  */
 public final class VolumeMap {
   /** Extents per interior page. */
@@ -31,6 +32,8 @@ public final class VolumeMap {
   private final int replica;
   private final int snapshot;
   private final Keeper keeper;
+  private final UpdateBuffer buffer;
+  private final BufferView buffered;
   private final TreeMap<Integer, Shard> shards = new TreeMap<>();
   private long mappedBlocks;
   private long highestVersion;
@@ -53,15 +56,33 @@ public final class VolumeMap {
   private long heapBytes = -1;
 
   /**
+   * The map of a volume.
+   *
    * @param replica its number on this disk
-   * @param snapshot the owning snapshot; 0 for the volume
    * @param keeper selects the snapshot for replaced blocks
    */
-  public VolumeMap(MapCache cache, int replica, int snapshot, Keeper keeper) {
+  public VolumeMap(MapCache cache, int replica, Keeper keeper) {
     this.cache = cache;
     this.replica = replica;
+    this.snapshot = 0;
+    this.keeper = keeper;
+    this.buffer = new UpdateBuffer(this, keeper, cache);
+    this.buffered = new BufferView(buffer, VersionWindow.ALL);
+  }
+
+  /** The map of one of the volume's snapshots. */
+  public VolumeMap(VolumeMap volume, int snapshot, Keeper keeper, VersionWindow window) {
+    this.cache = volume.cache;
+    this.replica = volume.replica;
     this.snapshot = snapshot;
     this.keeper = keeper;
+    this.buffer = volume.buffer;
+    this.buffered = new BufferView(buffer, window);
+  }
+
+  /** The buffer that the volume shares with its snapshots. */
+  public UpdateBuffer buffer() {
+    return buffer;
   }
 
   int replica() {
@@ -77,19 +98,29 @@ public final class VolumeMap {
     return Address.of(snapshot, replica);
   }
 
-  /** Blocks that hold data. */
+  /** Blocks that hold data. The volume's count errs upwards until the buffer is merged. */
   public long mappedBlocks() {
+    return snapshot == 0 && buffer.hasWrites()
+        ? Math.max(1, mappedBlocks + buffer.additions())
+        : mappedBlocks;
+  }
+
+  long mergedBlocks() {
     return mappedBlocks;
   }
 
   /** Disk usage in units of 16 bytes, including dead subtrees that await reclamation. */
   public long storedUnits() {
+    return snapshot == 0 ? storedUnits + buffer.addedUnits() : storedUnits;
+  }
+
+  long mergedUnits() {
     return storedUnits;
   }
 
   /** The average disk usage of a block. */
   public long bytesPerBlock() {
-    long units = storedUnits / Math.max(1, mappedBlocks);
+    long units = storedUnits() / Math.max(1, mappedBlocks());
     return Math.min(units, Leaf.unitsOf(0)) * NodeWord.UNIT_BYTES;
   }
 
@@ -98,9 +129,9 @@ public final class VolumeMap {
    * range covers in part is taken to be evenly filled.
    */
   public long mappedBlocksIn(long firstBlock, long endBlock) {
-    long count = 0;
     long end = endBlock >>> EXTENT_SHIFT;
-    long extent = nextExtentAbove(0, firstBlock >>> EXTENT_SHIFT);
+    long count = snapshot == 0 ? buffer.additionsIn(firstBlock >>> EXTENT_SHIFT, end) : 0;
+    long extent = nextStoredAbove(0, firstBlock >>> EXTENT_SHIFT);
     while (extent >= 0 && extent < end) {
       long until = Math.min(end, firstExtentOf(midOf(extent) + 1));
       InteriorPage mid = mid(extent);
@@ -109,13 +140,19 @@ public final class VolumeMap {
               ? Math.ceilDiv(
                   NodeWord.mappedBlocks(midWord(extent)) * (until - extent), EXTENTS_IN_NODE)
               : mid.currentMappedBlocks(indexInMid(extent), indexInMid(until - 1) + 1);
-      extent = nextExtentAbove(0, until);
+      extent = nextStoredAbove(0, until);
     }
     return count;
   }
 
-  /** Whether the extent has data or lost blocks. A stored interior page must be cached. */
+  /**
+   * Whether the extent has data or lost blocks, or may receive some from the buffer. A stored
+   * interior page must be cached.
+   */
   public boolean holdsData(long extent) {
+    if (buffered.extentVersion(extent) != Version.NONE) {
+      return true;
+    }
     Leaf leaf = leaf(extent);
     long word = leafWord(extent);
     return leaf != null
@@ -175,7 +212,7 @@ public final class VolumeMap {
       countedAbove = version;
       restartCount();
     }
-    long next = countedEnd == Long.MAX_VALUE ? -1 : nextExtentAbove(version, countedEnd);
+    long next = countedEnd == Long.MAX_VALUE ? -1 : nextStoredAbove(version, countedEnd);
     countedEnd = next < 0 ? Long.MAX_VALUE : next;
     return next;
   }
@@ -264,11 +301,19 @@ public final class VolumeMap {
    * The extents from this one to the end of an interior page that was trimmed whole; otherwise 0.
    */
   public long wholeTombstones(long extent) {
-    boolean whole = mid(extent) == null && midWord(extent) == NodeWord.TOMBSTONES;
+    boolean whole =
+        mid(extent) == null
+            && midWord(extent) == NodeWord.TOMBSTONES
+            && buffered.midVersion(extent) == Version.NONE;
     return whole ? ((midOf(extent) + 1) << InteriorPage.LEAVES_SHIFT) - extent : 0;
   }
 
+  /** At least the version of every extent under this one's interior page. */
   public long midVersion(long extent) {
+    return Math.max(storedMidVersion(extent), buffered.midVersion(extent));
+  }
+
+  long storedMidVersion(long extent) {
     long number = extent >>> InteriorPage.LEAVES_SHIFT;
     Shard shard = shard(number);
     return shard == null ? 0 : shard.version(indexInShard(number));
@@ -282,8 +327,12 @@ public final class VolumeMap {
 
   /** At least the version of every block ever applied in the extent. */
   public long extentVersion(long extent) {
+    return Math.max(storedExtentVersion(extent), buffered.extentVersion(extent));
+  }
+
+  private long storedExtentVersion(long extent) {
     InteriorPage mid = mid(extent);
-    return mid == null ? midVersion(extent) : mid.version(indexInMid(extent));
+    return mid == null ? storedMidVersion(extent) : mid.version(indexInMid(extent));
   }
 
   /** Blocks {@code first} to {@code end} - 1. */
@@ -308,6 +357,13 @@ public final class VolumeMap {
    * uniform.
    */
   public long nextExtentAbove(long version, long fromExtent) {
+    long stored = nextStoredAbove(version, fromExtent);
+    long earlier =
+        buffered.nextExtentAbove(version, fromExtent, stored < 0 ? Long.MAX_VALUE : stored);
+    return earlier < 0 ? stored : earlier;
+  }
+
+  private long nextStoredAbove(long version, long fromExtent) {
     long extent = fromExtent;
     while (true) {
       long mid = extent >>> InteriorPage.LEAVES_SHIFT;
@@ -343,8 +399,37 @@ public final class VolumeMap {
 
   // ---- reading
 
+  /**
+   * The buffered write that replaces the leaf's entry, or null. What a write passes to a snapshot
+   * depends on the volume's leaf, so a snapshot's map merges it instead.
+   */
+  private MapUpdate bufferedWrite(long block) {
+    if (snapshot == 0) {
+      return buffer.lastWrite(block);
+    }
+    mergeNow(block >>> EXTENT_SHIFT);
+    return null;
+  }
+
   /** The block's location, {@link Place#NONE} or {@link Place#LOST}. */
   public long place(long block) {
+    MapUpdate write = bufferedWrite(block);
+    long place = write == null ? storedPlace(block) : write.place();
+    MapUpdate move = Place.isData(place) ? bufferedMove(block) : null;
+    return move == null ? place : move.place();
+  }
+
+  /** The buffered move of a block that holds data, or null. */
+  private MapUpdate bufferedMove(long block) {
+    MapUpdate move = buffer.isEmpty() ? null : buffer.moveOf(block, version(block));
+    boolean matches =
+        move != null
+            && move.crc() == crc(block)
+            && move.storedBytes() == BlockSeal.lengthOf(seal(block));
+    return matches ? move : null;
+  }
+
+  private long storedPlace(long block) {
     long extent = block >>> EXTENT_SHIFT;
     Leaf leaf = leaf(extent);
     if (leaf != null) {
@@ -355,6 +440,10 @@ public final class VolumeMap {
 
   /** The block's encoding; null if it is raw or has no data. */
   public BlockSeal seal(long block) {
+    MapUpdate write = bufferedWrite(block);
+    if (write != null) {
+      return write.seal();
+    }
     Leaf leaf = leaf(block >>> EXTENT_SHIFT);
     return leaf == null ? null : leaf.seal(inLeaf(block));
   }
@@ -364,13 +453,33 @@ public final class VolumeMap {
     return place(block) == Place.LOST;
   }
 
+  /** Whether the extent's leaf is cached and lists a lost block. */
+  public boolean hasLostBlocks(long extent) {
+    Leaf leaf = leaf(extent);
+    for (int i = 0; leaf != null && i < EXTENT_BLOCKS; i++) {
+      if (leaf.page(i) == Place.LOST) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   public int crc(long block) {
+    MapUpdate write = bufferedWrite(block);
+    if (write != null) {
+      return write.crc();
+    }
     Leaf leaf = leaf(block >>> EXTENT_SHIFT);
     return leaf == null ? 0 : leaf.crc(inLeaf(block));
   }
 
   /** Version of the block's data or tombstone; 0 if it is unmapped. */
   public long version(long block) {
+    MapUpdate write = bufferedWrite(block);
+    return write == null ? storedVersion(block) : write.version();
+  }
+
+  private long storedVersion(long block) {
     long extent = block >>> EXTENT_SHIFT;
     Leaf leaf = leaf(extent);
     if (leaf != null) {
@@ -379,7 +488,7 @@ public final class VolumeMap {
     }
     long word = leafWord(extent);
     check(!NodeWord.isNode(word), "block %s was looked up before its map was loaded", block);
-    long version = word == NodeWord.TOMBSTONES ? extentVersion(extent) : 0;
+    long version = word == NodeWord.TOMBSTONES ? storedExtentVersion(extent) : 0;
     return version <= letGo ? 0 : version;
   }
 
@@ -392,11 +501,16 @@ public final class VolumeMap {
     for (long extent = firstBlock >>> EXTENT_SHIFT;
         extent <= (endBlock - 1) >>> EXTENT_SHIFT;
         extent++) {
-      if (leaf(extent) == null && NodeWord.isNode(leafWord(extent))) {
+      if (!isLoaded(extent) || (snapshot != 0 && buffered.extentVersion(extent) != Version.NONE)) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Whether the extent's leaf is expanded, or known not to be stored. */
+  boolean isLoaded(long extent) {
+    return leaf(extent) != null || !NodeWord.isNode(leafWord(extent));
   }
 
   /** Loads the blocks' index pages with blocking I/O. */
@@ -404,18 +518,29 @@ public final class VolumeMap {
     for (long extent = firstBlock >>> EXTENT_SHIFT;
         extent <= (endBlock - 1) >>> EXTENT_SHIFT;
         extent++) {
-      if (mid(extent) == null && NodeWord.isNode(midWord(extent))) {
-        cache.loadInterior(this, extent);
+      if (snapshot != 0) {
+        mergeNow(extent);
       }
-      if (leaf(extent) == null && NodeWord.isNode(leafWord(extent))) {
-        cache.loadLeaf(this, extent);
-      }
+      loadPages(extent);
     }
   }
 
-  /** Receives every block that is not unmapped. */
+  private void loadPages(long extent) {
+    if (mid(extent) == null && NodeWord.isNode(midWord(extent))) {
+      cache.loadInterior(this, extent);
+    }
+    if (!isLoaded(extent)) {
+      cache.loadLeaf(this, extent);
+    }
+  }
+
+  /** Receives the content of the index pages, which lacks the buffered updates. */
   public interface BlockVisitor {
-    void block(long block, long version, long place);
+    /** A block with data, or a lost one. */
+    void block(long block, long place, int liveUnits);
+
+    /** The reference to a stored index page. */
+    default void page(long word) {}
   }
 
   /** Traverses a shard with blocking I/O, for inspection. */
@@ -423,6 +548,9 @@ public final class VolumeMap {
     Shard shard = shards.get(shardNumber);
     for (int i = 0; i < Shard.MIDS; i++) {
       long firstExtent = firstExtentOf(shard.firstMid() + i);
+      if (NodeWord.isNode(shard.word(i))) {
+        visitor.page(shard.word(i));
+      }
       if (shard.mid(i) != null || NodeWord.isNode(shard.word(i))) {
         for (int extent = 0; extent < EXTENTS_IN_NODE; extent++) {
           visitExtent(firstExtent + extent, visitor);
@@ -432,50 +560,181 @@ public final class VolumeMap {
   }
 
   private void visitExtent(long extent, BlockVisitor visitor) {
-    long first = extent << EXTENT_SHIFT;
-    loadNow(first, first + 1);
-    for (long block = first; block < first + EXTENT_BLOCKS; block++) {
-      if (version(block) != 0 || place(block) != 0) {
-        visitor.block(block, version(block), place(block));
+    loadPages(extent);
+    if (NodeWord.isNode(leafWord(extent))) {
+      visitor.page(leafWord(extent));
+    }
+    Leaf leaf = leaf(extent);
+    for (int i = 0; i < EXTENT_BLOCKS; i++) {
+      long block = (extent << EXTENT_SHIFT) + i;
+      if (storedPlace(block) != Place.NONE) {
+        visitor.block(block, storedPlace(block), leaf == null ? 0 : leaf.liveUnits(i));
       }
     }
+  }
+
+  // ---- merging
+
+  /**
+   * The extents of a range whose buffered writes must be merged before this map changes there.
+   *
+   * @param trimVersion of the trim that follows, or 0
+   */
+  long[] unmerged(long firstBlock, long endBlock, long trimVersion) {
+    long first = firstBlock >>> EXTENT_SHIFT;
+    long end = Math.ceilDiv(endBlock, EXTENT_BLOCKS);
+    return buffer.runsIn(first, end).stream()
+        .flatMapToLong(run ->
+            buffered
+                .extents(run, first, end)
+                .filter(extent -> !isVoided(run, extent, firstBlock, endBlock, trimVersion)))
+        .toArray();
+  }
+
+  private boolean isVoided(UpdateRun run, long extent, long first, long end, long trimVersion) {
+    return snapshot == 0
+        && extent << EXTENT_SHIFT >= first
+        && (extent + 1) << EXTENT_SHIFT <= end
+        && buffer.isVoidedBy(run, trimVersion);
+  }
+
+  /**
+   * Merges extents whose pages are pinned.
+   *
+   * @param rewrite whether their leaves are written even if they do not change
+   */
+  void mergeAhead(long[] extents, boolean rewrite) {
+    cache.outsideReplay(() -> {
+      for (long extent : extents) {
+        if (rewrite && leaf(extent) != null) {
+          cache.markDirty(leaf(extent));
+        }
+        buffer.merge(extent);
+      }
+    });
+  }
+
+  /** Merges the writes that change this extent. It blocks only if the caller has no pins. */
+  private void mergeNow(long extent) {
+    if (buffered.extentVersion(extent) != Version.NONE) {
+      buffer.merge(extent);
+    }
+  }
+
+  /** Leaves no buffered write that changes a range. */
+  private void mergeOrVoid(long first, long end, long trimVersion) {
+    if (buffer.isEmpty()) {
+      return;
+    }
+    for (long extent : unmerged(first, end, trimVersion)) {
+      buffer.merge(extent);
+    }
+    if (snapshot == 0) {
+      buffer.discardWrites(Math.ceilDiv(first, EXTENT_BLOCKS), end >>> EXTENT_SHIFT);
+    }
+  }
+
+  /** Whether the cached leaf holds the data that this update moves. */
+  boolean stores(MapUpdate move) {
+    Leaf leaf = leaf(move.extent());
+    int i = inLeaf(move.block());
+    return leaf != null
+        && Place.isData(leaf.place(i))
+        && leaf.version(i) == move.version()
+        && leaf.crc(i) == move.crc()
+        && BlockSeal.lengthOf(leaf.seal(i)) == move.storedBytes();
+  }
+
+  /** Applies a move of a block that it {@link #stores}. */
+  void relocate(MapUpdate move) {
+    relocate(move.block(), move.place());
   }
 
   // ---- updates
 
-  /** Maps a block to a location; {@code seal} is null for a raw block. */
+  /** Maps a block to a location at once; {@code seal} is null for a raw block. */
   public void put(long block, long version, long place, int crc, BlockSeal seal) {
+    mergeNow(block >>> EXTENT_SHIFT);
+    put(keeper, block, version, place, crc, seal);
+  }
+
+  void put(Keeper to, long block, long version, long place, int crc, BlockSeal seal) {
     Leaf leaf = leafForWrite(block >>> EXTENT_SHIFT);
     cache.markDirty(leaf);
-    set(leaf, inLeaf(block), version, place, crc, seal);
+    set(to, leaf, inLeaf(block), version, place, crc, seal);
     raise(leaf.mid, leaf.index, version);
   }
 
-  /** Maps the blocks of consecutive DATA entries, with one lookup for each leaf. */
+  /**
+   * Maps the blocks of consecutive DATA entries. Those with the volume's newest versions wait in
+   * the buffer, unless their leaves are cached.
+   */
   public void putAll(MappedBlock[] entries, int from, long[] places) {
-    int i = 0;
-    while (i < places.length) {
-      long extent = entries[from + i].block() >>> EXTENT_SHIFT;
-      Leaf leaf = leafForWrite(extent);
-      cache.markDirty(leaf);
-      long highest = Version.NONE;
-      for (; i < places.length && entries[from + i].block() >>> EXTENT_SHIFT == extent; i++) {
-        MappedBlock entry = entries[from + i];
-        set(leaf, inLeaf(entry.block()), entry.version(), places[i], entry.crc(), entry.seal());
-        highest = Math.max(highest, entry.version());
+    int first = 0;
+    while (first < places.length) {
+      long extent = entries[from + first].block() >>> EXTENT_SHIFT;
+      boolean newest = snapshot == 0 && cache.bufferBudget().isOn();
+      long highest = highestVersion;
+      int end = first;
+      for (; end < places.length && entries[from + end].block() >>> EXTENT_SHIFT == extent; end++) {
+        newest &= entries[from + end].version() > highest;
+        highest = entries[from + end].version();
       }
-      raise(leaf.mid, leaf.index, highest);
+      if (newest) {
+        putNewest(entries, from, places, first, end);
+      } else {
+        mergeNow(extent);
+        putInLeaf(entries, from, places, first, end);
+      }
+      first = end;
     }
   }
 
-  private void set(Leaf leaf, int i, long version, long place, int crc, BlockSeal seal) {
+  private void putNewest(MappedBlock[] entries, int from, long[] places, int first, int end) {
+    for (int i = first; i < end; i++) {
+      cache.replayCost().buffered(entries[from + i].seal());
+    }
+    MappedBlock entry = entries[from + first];
+    // A snapshot that arrived ahead of its writes can lie between two of these versions.
+    boolean oneReceiver =
+        buffer.receiverOf(entry.version()) == buffer.receiverOf(entries[from + end - 1].version());
+    if (oneReceiver && buffer.mergesAtOnce(entry.block() >>> EXTENT_SHIFT, entry.version())) {
+      cache.outsideReplay(() -> putInLeaf(entries, from, places, first, end));
+      return;
+    }
+    for (int i = first; i < end; i++) {
+      buffer.addWrite(entries[from + i], places[i]);
+      highestVersion = entries[from + i].version();
+    }
+  }
+
+  private void putInLeaf(MappedBlock[] entries, int from, long[] places, int first, int end) {
+    Leaf leaf = leafForWrite(entries[from + first].block() >>> EXTENT_SHIFT);
+    cache.markDirty(leaf);
+    long highest = Version.NONE;
+    for (int i = first; i < end; i++) {
+      MappedBlock entry = entries[from + i];
+      set(
+          keeper,
+          leaf,
+          inLeaf(entry.block()),
+          entry.version(),
+          places[i],
+          entry.crc(),
+          entry.seal());
+      highest = Math.max(highest, entry.version());
+    }
+    raise(leaf.mid, leaf.index, highest);
+  }
+
+  private void set(Keeper to, Leaf leaf, int i, long version, long place, int crc, BlockSeal seal) {
     if (seal != null) {
       sealed = true;
       if (!leaf.wide()) {
         cache.widen(leaf);
       }
     }
-    boolean retained = retainInSnapshot(keeper, leaf, i, version);
+    boolean retained = retainInSnapshot(to, leaf, i, version);
     if (leaf.page(i) == 0) {
       mappedBlocks++;
     }
@@ -508,6 +767,7 @@ public final class VolumeMap {
    *     version, after which older snapshots would read zeros
    */
   public void putLost(long block, long extentVersion) {
+    mergeNow(block >>> EXTENT_SHIFT);
     Leaf leaf = leafForWrite(block >>> EXTENT_SHIFT);
     cache.markDirty(leaf);
     int i = inLeaf(block);
@@ -541,19 +801,38 @@ public final class VolumeMap {
     if (place(block) != from) {
       return false;
     }
+    mergeNow(block >>> EXTENT_SHIFT);
+    mergeMoveOf(block);
+    relocate(block, to);
+    return true;
+  }
+
+  /** Merges the block's buffered move, if it is this map's. The leaf must be cached. */
+  public void mergeMoveOf(long block) {
+    MapUpdate move = buffer.isEmpty() ? null : buffer.moveOf(block, version(block));
+    if (move != null) {
+      buffer.mergeMove(move, this);
+    }
+  }
+
+  private void relocate(long block, long to) {
     Leaf leaf = leafForWrite(block >>> EXTENT_SHIFT);
     int i = inLeaf(block);
     cache.markDirty(leaf);
     releaseBlock(leaf, i, false);
     leaf.move(i, to);
     addLive(leaf, i, 1);
-    return true;
   }
 
   /** Relocates a block by version during replay, where the old location is unknown. */
-  public boolean moveVersion(long block, long version, long to) {
+  public boolean moveVersion(MappedBlock entry, long to) {
+    long block = entry.block();
     long from = place(block);
-    return Place.isData(from) && version(block) == version && move(block, from, to);
+    return Place.isData(from)
+        && version(block) == entry.version()
+        && crc(block) == entry.crc()
+        && BlockSeal.lengthOf(seal(block)) == BlockSeal.lengthOf(entry.seal())
+        && move(block, from, to);
   }
 
   /** Marks all blocks of a leaf as lost and corrects the block count. */
@@ -612,12 +891,14 @@ public final class VolumeMap {
    * detached unread and reclaimed later, unless a snapshot may need their blocks.
    */
   public void assign(long first, long end, long version) {
+    mergeOrVoid(first, end, version);
     new RangeAssignment(this, cache, keeper, version).assign(first, end);
     highestVersion = Math.max(highestVersion, version);
   }
 
   /** {@link RangeAssignment#addTombstones}. */
   public void addTombstones(long first, long end, long version) {
+    mergeOrVoid(first, end, Version.NONE);
     new RangeAssignment(this, cache, keeper, version).addTombstones(first, end);
   }
 
@@ -626,6 +907,7 @@ public final class VolumeMap {
    * or every start would take a shard that has moved away for a leftover, and drop it again.
    */
   public void forget(long first, long end) {
+    mergeOrVoid(first, end, Version.NONE);
     new RangeAssignment(this, cache, Keeper.NONE, 0).assign(first, end);
     long extent = Math.ceilDiv(first, EXTENT_BLOCKS);
     while (extent < end >>> EXTENT_SHIFT) {
@@ -673,7 +955,9 @@ public final class VolumeMap {
   /** Whether snapshots may need blocks under this extent's interior page. */
   public boolean mayBeKept(long extent) {
     return !keeper.isEmpty()
-        && (mid(extent) != null || RangeAssignment.mustDescendIntoMid(keeper, midWord(extent)));
+        && (mid(extent) != null
+            || buffered.midVersion(extent) != Version.NONE
+            || RangeAssignment.mustDescendIntoMid(keeper, midWord(extent)));
   }
 
   void reclaimSubtree(boolean leaf, long number, long word) {
@@ -730,6 +1014,9 @@ public final class VolumeMap {
 
   /** Releases all blocks and index pages of a deleted replica or snapshot. */
   public void drop() {
+    if (snapshot == 0) {
+      buffer.drop();
+    }
     // Each root is released before the next one adds to the reclamation queue.
     while (!shards.isEmpty()) {
       Shard shard = shards.pollFirstEntry().getValue();

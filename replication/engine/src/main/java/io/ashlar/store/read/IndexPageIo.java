@@ -26,6 +26,8 @@ public final class IndexPageIo implements NodeStore {
 
     void cleaningNeeded();
 
+    void updateBuffered(boolean crowded);
+
     void nodeLost(LostNode node);
   }
 
@@ -98,8 +100,17 @@ public final class IndexPageIo implements NodeStore {
 
   /** Passes on the null of a read error. */
   private ByteBuffer unsalted(long word, ByteBuffer page) {
-    int segment = segments.segmentOf(NodeWord.pageNumber(word));
-    return page == null ? null : IndexPageSalt.remove(page, segments.sequence(segment));
+    return page == null ? null : IndexPageSalt.remove(page, sequenceOf(word));
+  }
+
+  @Override
+  public long sequenceOf(long word) {
+    return segments.sequence(segments.segmentOf(NodeWord.pageNumber(word)));
+  }
+
+  @Override
+  public void updateBuffered(boolean crowded) {
+    host.updateBuffered(crowded);
   }
 
   @Override

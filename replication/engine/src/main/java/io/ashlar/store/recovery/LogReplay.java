@@ -72,7 +72,7 @@ final class LogReplay {
   /** Prefetches the entry's map, and the snapshot map that receives the replaced block. */
   private void addPrefetch(MapCache.Wanted wanted, LogEntry entry) {
     VolumeMap map = entry.isBlock() ? mapOf(entry) : null;
-    if (map == null) {
+    if (map == null || contents.get(entry.replica()).buffersInReplay(entry)) {
       return;
     }
     long extent = entry.block() >>> Blocks.EXTENT_SHIFT;

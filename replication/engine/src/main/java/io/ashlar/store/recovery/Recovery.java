@@ -11,6 +11,7 @@ import io.ashlar.store.StoreOpenException;
 import io.ashlar.store.StoreOptions;
 import io.ashlar.store.checkpoint.CheckpointRecord;
 import io.ashlar.store.checkpoint.CheckpointRecord.ReplicaRecord;
+import io.ashlar.store.checkpoint.StoredRun;
 import io.ashlar.store.format.CheckpointPiece;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.Format;
@@ -114,6 +115,9 @@ public final class Recovery {
     public void cleaningNeeded() {}
 
     @Override
+    public void updateBuffered(boolean crowded) {}
+
+    @Override
     public void nodeLost(LostNode node) {
       nodesLost.add(node);
     }
@@ -212,8 +216,10 @@ public final class Recovery {
   }
 
   private void replay() throws IOException {
-    record = readRecord();
+    Iterator<CheckpointPiece> pieces = superblock.checkpoint().pieces().iterator();
+    record = readRecord(pieces);
     restore();
+    restoreBuffer(pieces);
     try (SegmentWindow window = new SegmentWindow(disk, pool, segments)) {
       List<LogSegment> found = cutAtHole(findLogSegments(window));
       closeOpen(found);
@@ -226,6 +232,7 @@ public final class Recovery {
               one.segment(), one.entries(), one.scan() == null ? List.of() : one.scan().metas()));
       LogReplay replay = new LogReplay(segments, cache, contents, this::apply);
       replay.run(log);
+      cache.bufferBudget().replayEnded();
       stats = new Stats(found.size(), replay.entries());
       long lsn = Math.max(record.lsn(), replay.lastLsn());
       sequence = new LogSequence(lsn, lastSegment(found), replay.entries());
@@ -241,15 +248,14 @@ public final class Recovery {
 
   // ---- the checkpoint
 
-  private CheckpointRecord readRecord() throws IOException {
+  private CheckpointRecord readRecord(Iterator<CheckpointPiece> pieces) throws IOException {
     if (superblock.checkpoint().pieces().isEmpty()) {
       return CheckpointRecord.blank(segments.count());
     }
-    int length = 0;
+    int length = -superblock.checkpoint().runBytes();
     for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
       length += piece.lengthBytes();
     }
-    Iterator<CheckpointPiece> pieces = superblock.checkpoint().pieces().iterator();
     CheckpointRecord read;
     try {
       read = CheckpointRecord.decode(length, () -> readPiece(pieces.next()), segments.count());
@@ -314,6 +320,17 @@ public final class Recovery {
       replica.snapshots().forEach(each -> each.restore(content.snapshots()));
       content.applyMeta(replica.meta());
       contents.put(number, content);
+    }
+  }
+
+  private void restoreBuffer(Iterator<CheckpointPiece> pieces) {
+    cache.bufferBudget().restore(record.buffer().mode());
+    record.buffer().restoreLifetimes(contents);
+    RunLoader loader = new RunLoader(disk, pool, record.lsn(), pieces);
+    for (StoredRun run : record.buffer().runs()) {
+      if (!loader.load(run, contents.get(run.replica()).map().buffer())) {
+        segments.markIndexPageLost(); // the run's locations still count as live
+      }
     }
   }
 

@@ -192,22 +192,49 @@ public final class OpenReplica {
       completeGone(done);
       return;
     }
-    pins.hold(
-        run.firstBlock(),
-        run.endBlock(),
-        Need.WRITE,
-        hold -> {
-          if (hold == null) {
-            run.release();
-            io.completeLater(done);
-          } else if (deleted) { // while loading
-            hold.release();
-            run.release();
-            completeGone(done);
-          } else {
-            then.accept(hold);
-          }
-        });
+    pins.hold(run.firstBlock(), run.endBlock(), Need.WRITE, unlessGone(run, done, then));
+  }
+
+  /** Like {@link #hold}, for a caller that looks up no block above {@link #versionBound}. */
+  public void holdUnlessNewest(BlockRun run, Callback done, Consumer<Hold> then) {
+    long version = run.versions()[0];
+    if (!deleted
+        && Address.snapshot(run.firstBlock()) == 0
+        && content.map().buffer().accepts(run.firstBlock(), run.endBlock(), version)
+        && isAscendingData(run)) {
+      pins.skipIfNewest(
+          run.firstBlock(),
+          run.endBlock(),
+          () -> version > versionBound(),
+          unlessGone(run, done, then));
+    } else {
+      hold(run, done, then);
+    }
+  }
+
+  private static boolean isAscendingData(BlockRun run) {
+    for (int i = 0; i < run.count(); i++) {
+      if (run.kinds()[i] != BlockKind.DATA
+          || (i > 0 && run.versions()[i] <= run.versions()[i - 1])) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private Consumer<Hold> unlessGone(BlockRun run, Callback done, Consumer<Hold> then) {
+    return hold -> {
+      if (hold == null) {
+        run.release();
+        io.completeLater(done);
+      } else if (deleted) { // while loading
+        hold.release();
+        run.release();
+        completeGone(done);
+      } else {
+        then.accept(hold);
+      }
+    };
   }
 
   /** The tombstone entries for a range, skipping newer blocks, whose index pages must be cached. */

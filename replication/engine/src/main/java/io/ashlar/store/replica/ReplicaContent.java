@@ -6,6 +6,7 @@ import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.TailEntry;
 import io.ashlar.model.Address;
+import io.ashlar.model.Blocks;
 import io.ashlar.model.CloneLink;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
@@ -13,7 +14,9 @@ import io.ashlar.model.Version;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.SnapshotStep;
+import io.ashlar.store.map.BufferBudget;
 import io.ashlar.store.map.MapCache;
+import io.ashlar.store.map.MapUpdate;
 import io.ashlar.store.map.Place;
 import io.ashlar.store.map.VolumeMap;
 import java.util.ArrayList;
@@ -29,6 +32,7 @@ public final class ReplicaContent {
   private final int number;
   private final VolumeMap map;
   private final SnapshotChain snapshots;
+  private final BufferBudget buffering;
   private ReplicaMeta writtenMeta;
   private long watermark;
   private long durableVersion;
@@ -38,7 +42,8 @@ public final class ReplicaContent {
   public ReplicaContent(int number, MapCache cache) {
     this.number = number;
     this.snapshots = new SnapshotChain(cache, number);
-    this.map = new VolumeMap(cache, number, 0, snapshots);
+    this.map = snapshots.volume();
+    this.buffering = cache.bufferBudget();
   }
 
   public int number() {
@@ -147,12 +152,15 @@ public final class ReplicaContent {
     }
   }
 
-  private static void apply(LogEntry entry, VolumeMap to, long first, long end, long place) {
+  private void apply(LogEntry entry, VolumeMap to, long first, long end, long place) {
     switch (entry.kind()) {
       case DATA, BAD -> {
         if (entry.version() == Version.NONE) { // already lost on the disk it was moved from
           to.putLost(first, Version.NONE);
+        } else if (entry.kind() == EntryKind.DATA) {
+          putAll(to, new LogEntry[] {entry}, 0, new long[] {place});
         } else {
+          settleMoveOf(entry);
           to.put(first, entry.version(), place, entry.crc(), entry.seal());
         }
       }
@@ -172,6 +180,39 @@ public final class ReplicaContent {
         }
       }
     }
+  }
+
+  /** Applies consecutive DATA entries of the volume. */
+  public void applyAll(LogEntry[] entries, int from, long[] places) {
+    putAll(map, entries, from, places);
+  }
+
+  private void putAll(VolumeMap to, LogEntry[] entries, int from, long[] places) {
+    for (int i = 0; i < places.length; i++) {
+      settleMoveOf(entries[from + i]);
+    }
+    to.putAll(entries, from, places);
+  }
+
+  /** A buffered move of the same version would hide the new copy, which may be a repair. */
+  private void settleMoveOf(LogEntry entry) {
+    MapUpdate move = map.buffer().moveOf(entry.block(), entry.version());
+    if (move == null) {
+      return;
+    }
+    map.buffer().merge(Blocks.extentOf(entry.block()));
+    LogEntry anywhere = LogEntry.data(number, entry.block(), entry.version(), entry.crc(), null);
+    if (findMap(anywhere, each -> map.buffer().mergeMove(move, each)) == null) {
+      map.buffer().discard(move);
+    }
+  }
+
+  /** Whether a replay leaves the entry in the buffer, and so needs no index page for it. */
+  public boolean buffersInReplay(LogEntry entry) {
+    return buffering.isOn()
+        && entry.kind() == EntryKind.DATA
+        && entry.snapshot() == 0
+        && (entry.flag() || entry.version() > map.highestVersion());
   }
 
   private void applySnapshot(LogEntry entry) {
@@ -196,8 +237,10 @@ public final class ReplicaContent {
       if (map != null) {
         map.move(entry.block(), entry.from(), place);
       }
+    } else if (moved && buffersInReplay(entry)) {
+      map.buffer().move(entry, place);
     } else if (moved) {
-      var _ = findMap(entry, each -> each.moveVersion(entry.block(), entry.version(), place));
+      var _ = findMap(entry, each -> each.moveVersion(entry, place));
     } else {
       apply(entry, place);
     }

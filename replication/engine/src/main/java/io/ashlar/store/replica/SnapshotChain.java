@@ -6,6 +6,7 @@ import io.ashlar.model.Version;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.map.Keeper;
 import io.ashlar.store.map.MapCache;
+import io.ashlar.store.map.VersionWindow;
 import io.ashlar.store.map.VolumeMap;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,15 +27,42 @@ import java.util.TreeMap;
  * no reference counts and moves need no log entries. Owned by the opening thread, then by the loop.
  */
 public final class SnapshotChain implements Keeper {
-  /** A snapshot and its map. */
-  public static final class Layer {
+  /**
+   * A snapshot and its map. As a window, it has the versions of the buffered writes whose replaced
+   * blocks it may receive.
+   */
+  public final class Layer implements VersionWindow {
     public final Snapshot snapshot;
     public final VolumeMap map;
     private boolean merging;
 
-    private Layer(Snapshot snapshot, VolumeMap map) {
+    private Lifetime lifetime;
+
+    private Layer(Snapshot snapshot, Keeper older) {
       this.snapshot = snapshot;
-      this.map = map;
+      this.map = new VolumeMap(volume, snapshot.number(), older, this);
+      this.lifetime =
+          new Lifetime(Math.max(snapshot.version(), volume.highestVersion()), Long.MAX_VALUE);
+    }
+
+    public Lifetime lifetime() {
+      return lifetime;
+    }
+
+    @Override
+    public long floor() {
+      return lifetime.after;
+    }
+
+    /** Later writes pass their blocks to the next snapshot. */
+    @Override
+    public long ceiling() {
+      for (Layer newer : all.tailMap(snapshot.number(), false).values()) {
+        if (!newer.merging) {
+          return Math.min(lifetime.until, newer.lifetime.after);
+        }
+      }
+      return lifetime.until;
     }
 
     /** Whether it was deleted and is being merged. */
@@ -43,16 +71,27 @@ public final class SnapshotChain implements Keeper {
     }
   }
 
-  private final MapCache cache;
-  private final int replica;
+  /**
+   * The versions of the buffered writes that were applied while a snapshot existed.
+   *
+   * @param after exclusive
+   * @param until inclusive
+   */
+  public record Lifetime(long after, long until) {}
+
+  private final VolumeMap volume;
+  private final Keeper atTimeOfWrite = new KeeperAtTimeOfWrite();
   private final TreeMap<Integer, Layer> all = new TreeMap<>();
   private final Map<Integer, Layer> byTag = new HashMap<>();
   private int highestNumber;
   private boolean keepsTombstones;
 
   SnapshotChain(MapCache cache, int replica) {
-    this.cache = cache;
-    this.replica = replica;
+    this.volume = new VolumeMap(cache, replica, this);
+  }
+
+  VolumeMap volume() {
+    return volume;
   }
 
   /** Oldest first, including those being merged. */
@@ -101,7 +140,7 @@ public final class SnapshotChain implements Keeper {
             retainBelow(number, firstBlock, endBlock, version, by);
           }
         };
-    Layer layer = new Layer(snapshot, new VolumeMap(cache, replica, number, older));
+    Layer layer = new Layer(snapshot, older);
     all.put(number, layer);
     highestNumber = Math.max(highestNumber, number);
     byTag.put(Address.tag(number), layer);
@@ -112,7 +151,16 @@ public final class SnapshotChain implements Keeper {
 
   /** Marks a snapshot as deleted; it receives no more blocks. */
   public void markDeleted(int number) {
-    get(number).merging = true;
+    Layer layer = get(number);
+    if (!layer.merging) {
+      layer.merging = true;
+      layer.lifetime = new Lifetime(layer.lifetime.after, volume.highestVersion());
+    }
+  }
+
+  /** Sets what a checkpoint with buffered writes has stored. */
+  public void restoreLifetime(int number, Lifetime lifetime) {
+    get(number).lifetime = lifetime;
   }
 
   /** Removes a snapshot and frees its remaining blocks. */
@@ -155,6 +203,11 @@ public final class SnapshotChain implements Keeper {
         : layer.map.unitsAbove(shared);
   }
 
+  /** Whether a snapshot, deleted or not, may hold a block of this version. */
+  public boolean hasAnySince(long version) {
+    return all.descendingMap().values().stream().anyMatch(it -> it.snapshot.version() >= version);
+  }
+
   /** Whether an older one may need what is in the map of this one. */
   boolean hasOlder(int number) {
     return newestBelow(number) != null;
@@ -168,6 +221,39 @@ public final class SnapshotChain implements Keeper {
   @Override
   public VolumeMap keeperOf(long version, long by) {
     return all.isEmpty() ? null : keeper(newestBelow(Integer.MAX_VALUE), version, by);
+  }
+
+  @Override
+  public Keeper forBufferedWrites() {
+    return atTimeOfWrite;
+  }
+
+  private final class KeeperAtTimeOfWrite implements Keeper {
+    @Override
+    public boolean isEmpty() {
+      return all.isEmpty();
+    }
+
+    @Override
+    public VolumeMap keeperOf(long version, long by) {
+      if (all.isEmpty()) {
+        return null;
+      }
+      for (Layer layer : all.descendingMap().values()) {
+        if (by > layer.lifetime.after && by <= layer.lifetime.until) {
+          return version <= layer.snapshot.version() ? layer.map : null;
+        }
+      }
+      return null;
+    }
+
+    @Override
+    public void retainTombstones(long firstBlock, long endBlock, long version, long by) {
+      VolumeMap map = keepsTombstones ? keeperOf(version, by) : null;
+      if (map != null) {
+        map.addTombstones(firstBlock, endBlock, version);
+      }
+    }
   }
 
   public void setKeepsTombstones(boolean keeps) {

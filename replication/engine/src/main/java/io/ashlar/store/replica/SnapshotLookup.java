@@ -5,6 +5,7 @@ import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache.Need;
+import io.ashlar.store.map.Steps;
 import io.ashlar.store.map.VolumeMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
  * at the moment of the lookup, because blocks can move between maps during a load. Loop thread
  * only.
  */
-final class SnapshotLookup {
+final class SnapshotLookup extends Steps {
   private final ReplicaContent content;
   private final ReplicaIo io;
   private final int snapshot;
@@ -45,11 +46,12 @@ final class SnapshotLookup {
     this.then = then;
   }
 
-  void start() {
+  @Override
+  protected boolean step() {
     SnapshotChain.Layer kept = content.snapshots().get(snapshot);
     if (kept == null || kept.merging()) {
       end(Result.GONE);
-      return;
+      return false;
     }
     VolumeMap missing = missing();
     if (missing == null) {
@@ -58,6 +60,7 @@ final class SnapshotLookup {
     } else {
       io.cache().hold(missing, firstBlock, firstBlock + count, Need.READ, Version.NONE, this::held);
     }
+    return missing != null;
   }
 
   private VolumeMap missing() {
@@ -74,7 +77,7 @@ final class SnapshotLookup {
       end(Result.FAILED);
     } else {
       holds.add(hold);
-      start();
+      stepped();
     }
   }
 

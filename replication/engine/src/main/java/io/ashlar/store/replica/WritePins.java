@@ -9,6 +9,7 @@ import io.ashlar.store.map.MapCache.Need;
 import io.ashlar.store.map.VolumeMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -44,21 +45,43 @@ public final class WritePins {
     } else if (map.snapshot() != 0) {
       cache.hold(map, Address.block(first), Address.block(end), need, Version.NONE, then::accept);
     } else {
-      OperationSequencer.Slot slot = enqueue();
-      HoldCallback held =
-          hold ->
-              slot.ready(() -> {
-                then.accept(hold);
-                return true;
-              });
-      cache.hold(
-          map,
-          first,
-          end,
-          need,
-          Version.NONE,
-          hold -> holdNewestSnapshot(hold, first, end, need, held));
+      hold(enqueue(), first, end, need, then);
     }
+  }
+
+  /**
+   * Continues a write that the update buffer accepts, without pins.
+   *
+   * @param isNewest asked in the write's turn. If an earlier one has a higher version, it needs
+   *     pins
+   */
+  void skipIfNewest(long first, long end, BooleanSupplier isNewest, Consumer<Hold> then) {
+    OperationSequencer.Slot slot = enqueue();
+    slot.ready(() -> {
+      if (isNewest.getAsBoolean()) {
+        then.accept(new Hold());
+        return true;
+      }
+      hold(slot, first, end, Need.WRITE, then);
+      return false;
+    });
+  }
+
+  private void hold(
+      OperationSequencer.Slot slot, long first, long end, Need need, Consumer<Hold> then) {
+    HoldCallback held =
+        hold ->
+            slot.ready(() -> {
+              then.accept(hold);
+              return true;
+            });
+    cache.hold(
+        content.map(),
+        first,
+        end,
+        need,
+        Version.NONE,
+        hold -> holdNewestSnapshot(hold, first, end, need, held));
   }
 
   /** Also pins the newest snapshot's pages, which may receive the replaced blocks. */

@@ -90,6 +90,9 @@ public final class Segments {
   /** Segments in which an earlier process wrote only index pages that no checkpoint references. */
   private final BitSet abandoned = new BitSet();
 
+  /** Segments with a buffered move that was discarded without proof, which a replay may apply. */
+  private final BitSet movesLapsed = new BitSet();
+
   private DeadPages deadPages;
   private boolean lastVictimHeldIndex;
   private int heldForCheckpoint;
@@ -294,6 +297,11 @@ public final class Segments {
     neededByRecovery.clear(segment);
   }
 
+  /** Keeps {@link #releaseEarly} from the segment of this page. */
+  public void markMoveLapsed(long pageNumber) {
+    movesLapsed.set(segmentOf(pageNumber));
+  }
+
   public boolean isAbandoned(int segment) {
     return abandoned.get(segment);
   }
@@ -329,6 +337,7 @@ public final class Segments {
     sequences[segment] = sequence;
     holdsIndex.clear(segment);
     abandoned.clear(segment);
+    movesLapsed.clear(segment);
     neededByRecovery.set(segment);
     excluded[segment] = false;
     cleanedAt[segment] = -1;
@@ -417,7 +426,9 @@ public final class Segments {
 
   /** The segments that {@link #releaseEarly} can free. */
   public List<Integer> releasableEarly() {
-    return empty().stream().filter(segment -> !neededByRecovery.get(segment)).toList();
+    return empty().stream()
+        .filter(segment -> !neededByRecovery.get(segment) && !movesLapsed.get(segment))
+        .toList();
   }
 
   /** Whether a segment that this process has freed awaits its discard. */

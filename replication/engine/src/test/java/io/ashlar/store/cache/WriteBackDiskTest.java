@@ -168,7 +168,7 @@ final class WriteBackDiskTest {
     Superblock first = superblocks().current();
     ByteBuffer lost = pages(1, 0);
     lost.put(0, new byte[PAGE_BYTES]);
-    first.withCheckpoint(new Superblock.Checkpoint(5, List.of())).encode(lost);
+    first.withCheckpoint(new Superblock.Checkpoint(5, List.of(), false, 0)).encode(lost);
     disk.write(Format.SUPERBLOCK_A_OFFSET, lost, answers::add);
     write(1, 1, 10);
     below.losePower(); // nothing is durable, but the memory is there

@@ -23,6 +23,8 @@ final class AgedCell {
           "tier=1", // of the snapshots older than the newest half, one in so many is kept
           "clones=0", // linked clones, which share the blocks and the load with their source
           "age=1.2 warm=0.5 window=0.2", // overwrites: cached, then as configured, then measured
+          "reads=70 copies=1", // percent of a mix; and they go to one in so many blocks, as on a
+          // node
           "sparse=0", // 1 uses one block of each extent: a map of real size, without cleaning
           "rate=300", // random writes a second beside the commits
           "run=write");

@@ -220,7 +220,10 @@ final class AgedRig {
     for (long i = 0; i < requests; i++) {
       runUntil(() -> inFlight < depth && store.segments().freeCount() >= spare);
       if (random.nextInt(100) < readPercent) {
-        read(randomBlock(), requestBlocks, () -> {});
+        read(
+            randomBlock() % (blocks / cell.integer("copies") / requestBlocks * requestBlocks),
+            requestBlocks,
+            () -> {});
       } else {
         write(randomBlock(), requestBlocks, () -> {});
       }
@@ -288,7 +291,9 @@ final class AgedRig {
 
   /** Lets the background work end. */
   void settle() {
-    for (long busy = -1; busy != disk.busyNanos(); pause(SECOND)) {
+    for (long busy = -1;
+        busy != disk.busyNanos() || store.cache().bufferBudget().updates() > 0;
+        pause(SECOND)) {
       busy = disk.busyNanos();
     }
   }

@@ -47,8 +47,9 @@ final class AgedStoreCost {
       switch (phase) {
         case "write" -> measure(phase, window, rig.requestBlocks, () -> rig.load(window, 0));
         case "mix" -> {
-          rig.load(window / 2, 70);
-          measure(phase, window, rig.requestBlocks, () -> rig.load(window, 70));
+          rig.load(window / 2, rig.cell.integer("reads"));
+          measure(
+              phase, window, rig.requestBlocks, () -> rig.load(window, rig.cell.integer("reads")));
         }
         case "read" -> {
           rig.settle();

@@ -18,7 +18,7 @@ final class AgedStoreTest {
     rig.load(writes, 0);
 
     assertThat(rig.store.counters().collectedBlocks() - moved).isGreaterThan(writes / 4);
-    assertThat((double) rig.causes.requests() / writes).isLessThan(3.5);
+    assertThat((double) rig.causes.requests() / writes).isLessThan(0.8);
     assertThat((double) rig.causes.bytes() / writes / 1024).isLessThan(45);
     for (String walk : List.of("resync", "increment", "expire")) {
       AgedWalks.Cost cost = new AgedWalks(rig).measure(walk);

@@ -272,6 +272,10 @@ final class CrashWorkload {
       checkBlock(block, kinds[block], versions[block], flushed, point);
       mapped += kinds[block] == BlockKind.DATA ? 1 : 0;
     }
+    if (after.store.cache().bufferBudget().updates() > 0) {
+      assertThat(found.mappedBlocks()).as("the estimate").isGreaterThanOrEqualTo(mapped);
+      after.settle();
+    }
     assertThat(found.mappedBlocks()).isEqualTo(mapped);
     assertThat(after.store.space().liveBytes()).isEqualTo((long) mapped << 12);
     after.settle();

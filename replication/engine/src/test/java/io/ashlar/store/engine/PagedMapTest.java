@@ -45,12 +45,16 @@ final class PagedMapTest {
 
   private void checkAll() {
     replica = fixture.replica("v");
-    assertThat(replica.mappedBlocks()).isEqualTo(written.size());
+    assertThat(replica.mappedBlocks())
+        .as("with buffered writes")
+        .isGreaterThanOrEqualTo(written.size());
     for (Map.Entry<Long, Long> one : written.entrySet()) {
       BlockRun found = fixture.read(replica, one.getKey(), 1);
       assertThat(found.kinds()).as("block %s", one.getKey()).containsExactly(DATA);
       assertThat(found.versions()).containsExactly(one.getValue());
     }
+    fixture.settle();
+    assertThat(replica.mappedBlocks()).isEqualTo(written.size());
     assertThat(fixture.store.space().liveBytes()).isEqualTo((long) written.size() << 12);
   }
 

@@ -56,7 +56,7 @@ final class PoolFixture {
 
   PoolFixture(long seed, int disks, int segments) {
     this.segments = segments;
-    this.on = new StoreFixture(seed, (SimMedium) null);
+    this.on = new StoreFixture(seed, (SimMedium) null).sometimesForgetful();
     for (int i = 0; i < disks; i++) {
       mediums.add(blank());
     }
@@ -104,7 +104,8 @@ final class PoolFixture {
       SimDisk disk = new SimDisk(medium, on.events, new SimRng(on.rng.nextLong()));
       disks.add(disk);
       stores.add(
-          LogStore.open(disk, on.pool, (delay, task) -> timer(mine, delay, task), on.options));
+          LogStore.open(
+              disk, on.pool, (delay, task) -> timer(mine, delay, task), on.processOptions()));
     }
     pool =
         DiskPool.open(
@@ -138,7 +139,8 @@ final class PoolFixture {
     int mine = process;
     try {
       LogStore store =
-          LogStore.open(disk, on.pool, (delay, task) -> timer(mine, delay, task), on.options);
+          LogStore.open(
+              disk, on.pool, (delay, task) -> timer(mine, delay, task), on.processOptions());
       mediums.add(medium);
       disks.add(disk);
       stores.add(store);

@@ -10,6 +10,7 @@ import io.ashlar.block.Codec;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.block.TailEntry;
+import io.ashlar.budget.NodeBudget;
 import io.ashlar.env.Disk;
 import io.ashlar.model.Address;
 import io.ashlar.model.NodeId;
@@ -72,6 +73,8 @@ public final class StoreFixture {
   public SimMedium medium;
   public SimDisk disk;
   LogStore store;
+  private final long seed;
+  private boolean forgetful;
   private long steps;
 
   public StoreFixture(long seed, int segments) {
@@ -81,6 +84,7 @@ public final class StoreFixture {
   public StoreFixture(long seed, SimMedium medium) {
     this.rng = new SimRng(seed);
     this.medium = medium;
+    this.seed = seed;
     this.options = new StoreOptions(MAP_CACHE_BYTES, ScrubPlan.NEVER, largeEntries(seed));
   }
 
@@ -112,7 +116,28 @@ public final class StoreFixture {
   /** See {@link SimDisk#varied}. */
   StoreFixture varied() {
     hardware = SimDisk::varied;
+    return sometimesForgetful();
+  }
+
+  /** For a third of the seeds, keeps no clean index page, so that even small maps get buffered. */
+  StoreFixture sometimesForgetful() {
+    forgetful = seed % 17 > 10;
     return this;
+  }
+
+  /** The options for the next process. */
+  StoreOptions processOptions() {
+    return forgetful ? options.within(withCache(0), options.mapCacheBytes()) : options;
+  }
+
+  /** A node that lets each disk keep only so much of its map. */
+  public static NodeBudget withCache(long bytes) {
+    return new NodeBudget() {
+      @Override
+      public long guaranteedCacheBytes(long shareBytes) {
+        return bytes;
+      }
+    };
   }
 
   public StoreFixture format() {
@@ -143,7 +168,7 @@ public final class StoreFixture {
     disk = hardware.apply(mine);
     pool = new SimPool();
     Disk seen = between.apply(mine);
-    store = LogStore.open(seen, pool, (delay, task) -> timer(mine, delay, task), options);
+    store = LogStore.open(seen, pool, (delay, task) -> timer(mine, delay, task), processOptions());
     return this;
   }
 

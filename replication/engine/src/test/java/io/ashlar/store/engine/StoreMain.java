@@ -25,6 +25,7 @@ public final class StoreMain {
       case "hunt" -> hunt(first, Long.parseLong(args[2]), StoreMain::one);
       case "hunt-pools" -> hunt(first, Long.parseLong(args[2]), StoreMain::onePool);
       case "hunt-snapshots" -> hunt(first, Long.parseLong(args[2]), StoreMain::oneWithSnapshots);
+      case "hunt-buffer" -> hunt(first, Long.parseLong(args[2]), StoreMain::oneWithBuffer);
       case "hunt-growth" ->
           hunt(first, Long.parseLong(args[2]), seed -> CrashWorkload.crashWhileGrowing(seed, 1));
       case "hunt-crash-loops" -> hunt(first, Long.parseLong(args[2]), CrashLoopRun::run);
@@ -142,6 +143,10 @@ public final class StoreMain {
 
   private static void oneWithSnapshots(long seed) {
     SnapshotRun.run(seed, 8, 200);
+  }
+
+  private static void oneWithBuffer(long seed) {
+    BufferRun.run(seed);
   }
 
   private static void onePool(long seed) {

@@ -107,6 +107,7 @@ public final class StoreProbe {
   static long liveUnits(LogStore store) {
     long units = 0;
     for (ReplicaStore replica : store.replicas()) {
+      units += bufferedUnits(replica);
       for (VolumeMap map : ((LogReplica) replica).content().maps()) {
         for (Shard shard : map.shards()) {
           units += liveUnits(store.segments(), map, shard);
@@ -116,8 +117,7 @@ public final class StoreProbe {
     return units;
   }
 
-  private static int liveUnits(Segments segments, VolumeMap map, long block, long place) {
-    int units = Place.liveUnits(BlockSeal.lengthOf(map.seal(block)));
+  private static int requireUnmarked(Segments segments, long block, long place, int units) {
     long page = Place.pageNumber(place);
     check(
         !segments.isKnownDead(
@@ -131,16 +131,28 @@ public final class StoreProbe {
     long[] units = new long[1];
     map.visitNow(
         shard.number(),
-        (block, version, place) ->
-            units[0] += Place.isData(place) ? liveUnits(segments, map, block, place) : 0);
-    for (int i = 0; i < Shard.MIDS; i++) {
-      long first = VolumeMap.firstExtentOf((long) shard.number() * Shard.MIDS + i);
-      units[0] += unitsOf(shard.word(i));
-      for (int extent = 0; shard.version(i) > 0 && extent < VolumeMap.EXTENTS_IN_NODE; extent++) {
-        map.loadNow((first + extent) * 64, (first + extent) * 64 + 1);
-        units[0] += unitsOf(map.leafWord(first + extent));
-      }
-    }
+        new VolumeMap.BlockVisitor() {
+          @Override
+          public void block(long block, long place, int liveUnits) {
+            units[0] +=
+                Place.isData(place) ? requireUnmarked(segments, block, place, liveUnits) : 0;
+          }
+
+          @Override
+          public void page(long word) {
+            units[0] += unitsOf(word);
+          }
+        });
+    return units[0];
+  }
+
+  private static long bufferedUnits(ReplicaStore replica) {
+    long[] units = new long[1];
+    ((LogReplica) replica)
+        .content()
+        .map()
+        .buffer()
+        .forEach(update -> units[0] += Place.liveUnits(update.storedBytes()));
     return units[0];
   }
 

@@ -463,6 +463,7 @@ final class TightRun {
     return outstanding == 0
         && !fixture.store.isCheckpointing() // one that lacks a segment never ends
         && fixture.store.deadNodes() == 0
+        && fixture.store.cache().bufferBudget().updates() == 0
         && volumes.values().stream().noneMatch(each -> ((LogReplica) each.store()).isFolding());
   }
 

@@ -15,7 +15,6 @@ import io.ashlar.store.map.MapCache;
 import io.ashlar.store.map.NodeStore;
 import io.ashlar.store.segment.Segments;
 import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -65,7 +64,7 @@ final class LargeCheckpointTest {
   @Test
   void itsPiecesFitIntoTheSuperblock() {
     List<CheckpointPiece> written = new ArrayList<>();
-    nodeLog().write(ByteBuffer.allocate(RECORD_BYTES), written::addAll);
+    nodeLog().write(RECORD_BYTES, 0, _ -> {}, written::addAll);
     while (events.step()) {
       // until all is written
     }
