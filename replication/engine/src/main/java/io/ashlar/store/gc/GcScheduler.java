@@ -245,8 +245,8 @@ public final class GcScheduler {
       checkpoint();
     }
     boolean hurried = awaiting > 0 && free + gain < wanted;
-    // When space is short, the sweep goes first: it frees the waiting victims without a copy.
-    if (lacking > 0 && !(urgent && hurried)) {
+    // A lap over a large map takes minutes, so writers that lack space do not wait for it.
+    if (lacking > 0 || (urgent && hurried)) {
       if (cleaner.start(urgent)) {
         checkpointAttempts = CHECKPOINT_ATTEMPTS;
       } else if (urgent && cache.bufferBudget().updates() > 0) {

@@ -166,7 +166,7 @@ final class CompactPages {
     boolean current = table(word).getOrDefault(word, ABSENT) == oldest;
     boolean keep =
         current
-            && (chunk.get(offset(oldest) + USED_AT) != 0 || entryBytes < (end - oldest) / 4 * 3);
+            && (chunk.get(offset(oldest) + USED_AT) != 0 || entryBytes < (end - oldest) / 8 * 7);
     if (current) {
       remove(word);
     }

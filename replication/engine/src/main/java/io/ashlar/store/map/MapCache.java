@@ -317,6 +317,9 @@ public final class MapCache {
   }
 
   void markDirty(Node node) {
+    if (!node.dirty) {
+      compact.remove(node.word());
+    }
     dirty.markDirty(node);
   }
 

@@ -14,11 +14,17 @@ public record MapUpdate(
   /** The codes are stored on disk. */
   public enum Kind {
     /** A write that is known to replace data. */
-    OVERWRITE,
+    OVERWRITE(0),
     /** A write that may add a block, and counts as one until it is merged. */
-    ADDITION,
+    ADDITION(1),
     /** A copy by garbage collection, for whichever map holds this version of the block. */
-    MOVE
+    MOVE(2);
+
+    final int code;
+
+    Kind(int code) {
+      this.code = code;
+    }
   }
 
   static MapUpdate of(Kind kind, MappedBlock entry, long place) {

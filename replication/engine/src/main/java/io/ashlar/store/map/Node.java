@@ -30,7 +30,7 @@ abstract class Node {
   boolean writing;
   byte[] frozen;
 
-  /** Whether anything but the sweep has needed it. Only such a page is kept in compact form. */
+  /** Whether anything but the sweep has needed it. A full cache keeps only such pages. */
   boolean used;
 
   /** Whether it was read from the disk, and has not changed since. */

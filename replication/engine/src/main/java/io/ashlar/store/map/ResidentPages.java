@@ -153,6 +153,11 @@ final class ResidentPages {
     return leaves.bytes() - dirty.leafBytes();
   }
 
+  /** Whether compacting pages still makes room, so that those of the sweep displace no others. */
+  private boolean isRoomy() {
+    return cleanExpandedBytes() > usedBytes() / 4;
+  }
+
   private boolean hasSpareExpanded() {
     return cleanExpandedBytes() > usedBytes() / EXPANDED_FRACTION || hasManyMids();
   }
@@ -196,7 +201,7 @@ final class ResidentPages {
   }
 
   private void evictClean(Node node, boolean keep) {
-    if (keep && (node.used || !node.isLeaf()) && NodeWord.isNode(node.word())) {
+    if (keep && (node.used || !node.isLeaf() || isRoomy()) && NodeWord.isNode(node.word())) {
       compact.add(node);
     }
     remove(node);

@@ -41,7 +41,7 @@ public final class UpdateRun {
 
   private static final int BYTES_SHIFT = 32;
   private static final int CODEC_SHIFT = 48;
-  private static final Kind[] KINDS = Kind.values();
+  private static final Kind[] KINDS = {Kind.OVERWRITE, Kind.ADDITION, Kind.MOVE};
 
   /** The object, its bit sets and its entry in the buffer's tree. */
   private static final int OVERHEAD_BYTES = 320;
@@ -122,7 +122,7 @@ public final class UpdateRun {
     words[end + 1] =
         update.place()
             | (update.block() & BLOCK_MASK) << BLOCK_SHIFT
-            | (long) update.kind().ordinal() << KIND_SHIFT
+            | (long) update.kind().code << KIND_SHIFT
             | (keyed ? KEYED : 0);
     words[end + 2] =
         Integer.toUnsignedLong(update.crc())
