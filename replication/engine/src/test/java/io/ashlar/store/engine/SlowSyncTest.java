@@ -1,0 +1,49 @@
+package io.ashlar.store.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sim.SimJournal;
+import io.ashlar.sim.SimRng;
+import io.ashlar.store.ReplicaStore;
+import io.ashlar.store.schedule.ForwardingDisk;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Writes fill several segments during each sync, and overtake the witnesses that wait for it. */
+final class SlowSyncTest {
+  private static final long MILLISECOND = 1_000_000;
+  private static final int WRITES = 400;
+
+  private final StoreFixture fixture = new StoreFixture(1, 96).format();
+
+  @Test
+  void aPowerLossNeverRefusesTheDisk() {
+    fixture.between =
+        disk ->
+            new ForwardingDisk(disk) {
+              @Override
+              public void sync(Callback done) {
+                fixture.events.after(40 * MILLISECOND, () -> disk.sync(done));
+              }
+            };
+    ReplicaStore replica = fixture.open().create("v");
+    SimJournal journal = fixture.medium.record();
+    List<ReplicaStore.Result> results = new ArrayList<>();
+    for (int i = 1; i <= WRITES; i++) {
+      replica.applyIfNewer(fixture.data(replica, i, i), false, results::add);
+      if (i % 50 == 0) {
+        replica.vouch(results::add);
+      }
+      fixture.pass(MILLISECOND);
+    }
+    fixture.settle();
+    assertThat(results).hasSize(WRITES + WRITES / 50).containsOnly(ReplicaStore.Result.OK);
+
+    SimRng rng = new SimRng(1);
+    for (int point = 0; point <= journal.size(); point += 5) {
+      StoreFixture after = new StoreFixture(point, journal.powerLossAt(point, rng)).open();
+      assertThat(after.store.replicas()).as("point %s", point).hasSize(1);
+    }
+  }
+}
