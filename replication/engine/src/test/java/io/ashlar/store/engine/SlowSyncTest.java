@@ -24,7 +24,8 @@ final class SlowSyncTest {
             new ForwardingDisk(disk) {
               @Override
               public void sync(Callback done) {
-                fixture.events.after(40 * MILLISECOND, () -> disk.sync(done));
+                Callback late = errno -> fixture.events.after(25 * MILLISECOND, () -> done.done(errno));
+ fixture.events.after(25 * MILLISECOND, () -> disk.sync(late));
               }
             };
     ReplicaStore replica = fixture.open().create("v");
