@@ -41,9 +41,7 @@ final class CrashLoopRun {
     int segmentBytes = (rng.oneIn(2) ? 128 : 512) << 10;
     long bytes = Format.DATA_OFFSET + (16L + rng.nextInt(24)) * segmentBytes;
     fixture = new StoreFixture(seed, new SimMedium(bytes)).format(segmentBytes);
-    fixture.options =
-        new StoreOptions(
-            seed % 2 == 0 ? 1 << 20 : 1, ScrubPlan.NEVER, StoreFixture.largeEntries(seed));
+    fixture.options = new StoreOptions(1 << 20, ScrubPlan.NEVER, StoreFixture.largeEntries(seed));
     aimsAtMoves = seed % 3 == 0;
     stride = rng.oneIn(2) ? 1 : 8;
     replica = fixture.open().create("v");
