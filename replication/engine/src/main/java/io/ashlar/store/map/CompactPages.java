@@ -70,7 +70,7 @@ final class CompactPages {
   }
 
   private LongLongHashMap table(long word) {
-    int index = (int) (word * 0x9E3779B97F4A7C15L >>> (Long.SIZE - TABLES_SHIFT));
+    int index = (int) ((word * 0x9E3779B97F4A7C15L) >>> (Long.SIZE - TABLES_SHIFT));
     if (tables[index] == null) {
       tables[index] = new LongLongHashMap();
     }

@@ -18,7 +18,7 @@ final class UpdateRunTest {
   private static final long END = VolumeMap.firstExtentOf(NUMBER + 1);
 
   private static MapUpdate update(SplittableRandom random, long version) {
-    Kind kind = Kind.values()[random.nextInt(3)];
+    Kind kind = List.of(Kind.values()).get(random.nextInt(3));
     BlockSeal seal =
         switch (random.nextInt(3)) {
           case 0 -> null;
