@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
  *   4    1 kind         see EntryKind
  *   5    1 flags        bit 0: DATA, BAD: collection has moved it; NODE: it is not a leaf; UNMAPPED: no
  *                       snapshot keeps what was there; TOMBSTONE: retained, so it replaces no data;
- *                       META: a linked clone; bits 4-7: DATA: codec (0 raw, 1 LZ4, 2 ZSTD)
+ *                       META: a linked clone; PROGRESS: ahead of a sync; bits 4-7: DATA: codec (0 raw, 1 LZ4, 2 ZSTD)
  *   6    2 storedBytes  DATA: 4096 if raw, else less; BAD with bit 0: as before if less, else 0;
  *                       META, NODE: its length; else 0
  *   8    8 first        bits 0-39: block, first block or first extent; NODE: which one of its level;
@@ -34,6 +34,7 @@ import java.nio.ByteBuffer;
  *  32   16 tag          DATA: authentication tag, 0 if not encrypted
  *  32    8 from         BAD with bit 0: place it was moved from: page 4, offset in units of 16 bytes 1
  *  32    8 count        other kinds: blocks or extents; PROGRESS: durable version; BATCH: header pages;
+ *                       META: 1 if ahead of a sync;
  *                       NODE, CHECKPOINT: where its bytes begin in the payload; SNAPSHOT: see SnapshotStep,
  *                       and in bits 23-30 those of the snapshot's number
  *  40    8 reserved     other kinds: 0
@@ -162,6 +163,18 @@ public record LogEntry(
   /** The progress of the log itself: the foreground batch before this segment has this LSN. */
   public static LogEntry segmentLink(long previousLsn) {
     return progress(0, previousLsn, 0);
+  }
+
+  /** This witness, marked as written while an earlier segment may not have been durable. */
+  public LogEntry aheadOfSync() {
+    return kind == EntryKind.META
+        ? new LogEntry(kind, replica, flag, first, 1, version, crc, storedBytes)
+        : new LogEntry(kind, replica, true, first, count, version, crc, storedBytes);
+  }
+
+  /** Whether this entry proves that the stream's earlier segments were durable. */
+  public boolean followsSync() {
+    return kind == EntryKind.META ? count == 0 : kind == EntryKind.PROGRESS && !flag;
   }
 
   public boolean isSegmentLink() {

@@ -224,9 +224,7 @@ public final class LogStream {
           host.segmentLink().ifPresent(batch.progress::add);
         }
         addWitnesses(batch);
-        if (!witnessOverdue()) {
-          fill(batch);
-        }
+        fill(batch);
       } else {
         host.spaceIsLow();
       }
@@ -241,21 +239,20 @@ public final class LogStream {
     }
   }
 
-  /**
-   * Recovery takes a witness as proof that all earlier segments are durable. May become false again
-   * when the writer closes a segment.
-   */
+  /** May become false again when the writer closes a segment. */
   private boolean witnessReady() {
-    return !witnesses.isEmpty() && writer.isSummarized(sequence.lastSegment());
-  }
-
-  /** Whether a witness waits only for segments that later appends have filled, and could starve. */
-  private boolean witnessOverdue() {
-    return !witnesses.isEmpty() && writer.isSummarized(witnesses.peek().segment) && !witnessReady();
+    return !witnesses.isEmpty() && writer.isSummarized(witnesses.peek().segment);
   }
 
   private void addWitnesses(LogBatch batch) {
-    while (witnessReady() && take(batch, witnesses.peek().append)) {
+    while (witnessReady()) {
+      Append witness = witnesses.peek().append;
+      if (!writer.isSummarized(sequence.lastSegment())) { // later appends have filled another
+        witness.entries[0] = witness.entries[0].aheadOfSync();
+      }
+      if (!take(batch, witness)) {
+        return;
+      }
       witnesses.poll();
     }
   }
@@ -381,7 +378,7 @@ public final class LogStream {
 
   /**
    * A witness entry, which waits for the summaries of earlier segments. Other appends may overtake
-   * it until those that were open at its submission have theirs.
+   * it.
    *
    * @param segment sequence of the last segment opened before it
    */

@@ -39,7 +39,7 @@ final class SegmentChain {
         previousLsn = entry.version();
       } else if (entry.kind() == EntryKind.BATCH) {
         lastLsn = entry.version();
-      } else if (entry.kind() == EntryKind.PROGRESS || entry.kind() == EntryKind.META) {
+      } else if (entry.followsSync()) {
         followsSync = true;
       }
     }
