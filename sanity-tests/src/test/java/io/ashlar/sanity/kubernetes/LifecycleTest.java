@@ -43,6 +43,9 @@ final class LifecycleTest extends KubernetesScenario {
   void dataOutlivesAnUpgradeANodeAndARestore() throws Exception {
     installLastRelease();
     shell("tar -xzf $ASHLAR_PACKAGES/$tarball_file --strip-components=1");
+    // A new cluster of 0.8.0 climbs from level 1, and the chart refuses it until it has arrived.
+    String level = FeatureLevel.MINIMUM + " of ";
+    await("the released level", () -> shell("kubectl ashlar cluster get").contains(level));
     if (LARGE_COUNTS) {
       upgradeAndRollBack();
     }
