@@ -16,6 +16,7 @@ import io.ashlar.store.format.SegmentSummary;
 import io.ashlar.store.format.Superblock;
 import io.ashlar.store.format.SuperblockPair;
 import io.ashlar.store.map.LostNode;
+import io.ashlar.store.map.MapVisitor;
 import io.ashlar.store.map.NodeReader;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.Place;
@@ -187,7 +188,8 @@ public final class DiskInspection {
 
   private void shard(VolumeMap map, Shard shard) {
     long[] blocks = new long[3];
-    map.visitNow(
+    MapVisitor.visitNow(
+        map,
         shard.number(),
         (block, place, liveUnits) -> {
           if (place == Place.LOST) {

@@ -28,7 +28,7 @@ final class SnapshotCensus {
       SnapshotChain chain = replica.content().snapshots();
       return replica.isDeleted() || layer.merging() || chain.exclusiveUnits(layer).isPresent()
           ? -1
-          : layer.map.nextUncounted(chain.sharedUpTo(layer));
+          : layer.map.count().nextUncounted(chain.sharedUpTo(layer));
     }
   }
 
@@ -95,7 +95,7 @@ final class SnapshotCensus {
         Version.NONE,
         hold -> {
           if (hold != null) { // otherwise the disk has failed
-            task.layer.map.countExtent(extent);
+            task.layer.map.count().countExtent(extent);
             hold.release();
             then.run();
           }

@@ -1,39 +1,23 @@
 package io.ashlar.store.gc;
 
-import static io.ashlar.store.format.Format.PAGE_BYTES;
-
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
-import io.ashlar.model.Blocks;
-import io.ashlar.store.ReadAgain;
-import io.ashlar.store.WriteCause;
 import io.ashlar.store.format.EntryKind;
-import io.ashlar.store.format.LogEntry;
-import io.ashlar.store.log.Append;
 import io.ashlar.store.log.LogSequence;
 import io.ashlar.store.log.LogStream;
-import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache;
-import io.ashlar.store.map.NodeWord;
-import io.ashlar.store.map.Place;
 import io.ashlar.store.map.Steps;
-import io.ashlar.store.map.VolumeMap;
-import io.ashlar.store.read.BlockReader;
 import io.ashlar.store.read.SummaryReader;
 import io.ashlar.store.replica.OpenReplica;
-import io.ashlar.store.replica.ReplicaContent;
 import io.ashlar.store.segment.PlacedEntry;
 import io.ashlar.store.segment.Segments;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /**
  * Garbage collection by segment cleaning: copies a victim's live blocks to the GC stream and marks
@@ -95,14 +79,12 @@ public final class SegmentCleaner {
   /** A victim that is empty once the sweep has passed this position. */
   private record Awaiting(Use use, BufferSweeper.Position position) {}
 
-  private final Disk disk;
-  private final PayloadPool pool;
-  private final Timers timers;
+  private final VictimChunk.Context context;
   private final Segments segments;
   private final SummaryReader summaries;
   private final LogSequence sequence;
   private final MapCache cache;
-  private final LogStream stream;
+
   private final BufferSweeper sweeper;
   private final Host host;
   private final ArrayDeque<Awaiting> awaiting = new ArrayDeque<>();
@@ -119,10 +101,8 @@ public final class SegmentCleaner {
 
   private boolean givenUp;
 
-  private int victim = -1;
-
-  /** The victim's sequence. The segment may be freed and reused during the lookups. */
-  private long victimSequence;
+  /** Null between victims. */
+  private VictimPass pass;
 
   /** The entries after {@link #entries}, in log order. */
   private Iterator<PlacedEntry> unordered = Collections.emptyIterator();
@@ -132,14 +112,8 @@ public final class SegmentCleaner {
   /** If false, the victim may hold live blocks that are not in {@link #entries}. */
   private boolean allListed;
 
-  private boolean secondPass;
-  private boolean tookShortcut;
   private boolean urgentVictim;
 
-  /** Whether the victim's blocks may move without a lookup, and whether any has. */
-  private boolean mayBuffer;
-
-  private boolean buffered;
   private boolean waits;
   private double lag;
   private int next;
@@ -157,14 +131,13 @@ public final class SegmentCleaner {
       LogStream stream,
       BufferSweeper sweeper,
       Host host) {
-    this.disk = disk;
-    this.pool = pool;
-    this.timers = timers;
+    this.context =
+        new VictimChunk.Context(disk, pool, timers, segments, cache, stream, host, () -> stopped);
     this.segments = segments;
     this.summaries = summaries;
     this.sequence = sequence;
     this.cache = cache;
-    this.stream = stream;
+
     this.sweeper = sweeper;
     this.host = host;
   }
@@ -175,7 +148,7 @@ public final class SegmentCleaner {
   }
 
   boolean busy() {
-    return victim >= 0;
+    return pass != null;
   }
 
   /**
@@ -185,7 +158,7 @@ public final class SegmentCleaner {
    * @return false if no segment is worth cleaning
    */
   boolean start(boolean urgent) {
-    if (stopped || victim >= 0) {
+    if (stopped || pass != null) {
       return true;
     }
     urgentVictim = urgent;
@@ -210,7 +183,7 @@ public final class SegmentCleaner {
   /** Ends the victim with its present chunk, and cleans only index segments from then on. */
   public void giveUpMoves() {
     indexOnly = true;
-    givenUp = victim >= 0;
+    givenUp = pass != null;
   }
 
   /** A checkpoint may have freed segments. */
@@ -240,14 +213,14 @@ public final class SegmentCleaner {
 
   /** Starts on a nearly dead segment, if there is one and no victim is in progress. */
   void startNearlyDead() {
-    if (!stopped && victim < 0 && !indexOnly) {
+    if (!stopped && pass == null && !indexOnly) {
       clean(segments.selectNearlyDead(), false);
     }
   }
 
   /** Whether a checkpoint must precede the next victim, while the dirty pages still fit. */
   boolean needsCheckpoint() {
-    return victim < 0 && cache.isTooDirty() && !host.mayClearDirtyPages();
+    return pass == null && cache.isTooDirty() && !host.mayClearDirtyPages();
   }
 
   /** See {@link CleanerPace#besideClients}. */
@@ -276,52 +249,31 @@ public final class SegmentCleaner {
       return host.mayClearDirtyPages();
     }
     // A full buffer would send both moves and clients' writes back to their leaves.
-    return mayBuffer && cache.bufferBudget().isOpen() && cache.bufferBudget().isNearlyFull();
-  }
-
-  /** After the loss of an index page, whatever remains in a cleaned segment is released. */
-  private boolean isExhaustive() {
-    return secondPass || segments.indexPagesLost();
+    return pass.mayBuffer && cache.bufferBudget().isOpen() && cache.bufferBudget().isNearlyFull();
   }
 
   private boolean clean(int segment, boolean again) {
-    victim = segment;
-    if (victim < 0) {
+    if (segment < 0) {
       return false;
     }
-    victimSequence = segments.sequence(victim);
-    secondPass = again;
-    tookShortcut = false;
-    buffered = false;
-    segments.excludeFromGc(victim);
-    summaries.read(victim, this::summaryRead);
+    pass = new VictimPass(segments, segment, again);
+    segments.excludeFromGc(segment);
+    summaries.read(segment, this::summaryRead);
     return true;
   }
 
   private void summaryRead(List<PlacedEntry> found, boolean exact) {
     unordered = found.iterator();
     allListed = exact;
-    mayBuffer =
+    pass.mayBuffer =
         exact
             && !urgentVictim
-            && !isExhaustive()
+            && !pass.isExhaustive()
             && cache.bufferBudget().isOpen()
-            && marksAddUp(found);
+            && pass.marksAddUp(found);
     givenUp |= indexOnly && found.stream().anyMatch(it -> it.entry().isBlock());
     next = 0;
     chunks.start();
-  }
-
-  /** Otherwise, as after a crash, many of the unmarked blocks are dead. */
-  private boolean marksAddUp(List<PlacedEntry> found) {
-    long units = 0;
-    for (PlacedEntry placed : found) {
-      LogEntry entry = placed.entry();
-      if (entry.isBlock() && !isKnownDead(placed)) {
-        units += Place.liveUnits(entry.isPacked() ? entry.storedBytes() : PAGE_BYTES);
-      }
-    }
-    return units == segments.liveUnits(victim);
   }
 
   private boolean hasNextEntry() {
@@ -337,18 +289,18 @@ public final class SegmentCleaner {
   }
 
   private void done() {
-    if (holdsLiveData(victim, victimSequence)) {
+    if (holdsLiveData(pass.segment, pass.sequence)) {
       if (givenUp) {
-        postponed.add(new Use(victim, victimSequence));
-      } else if (buffered) {
-        awaiting.add(new Awaiting(new Use(victim, victimSequence), sweeper.afterOneLap()));
-      } else if (tookShortcut) {
-        unfinished.add(new Use(victim, victimSequence));
+        postponed.add(new Use(pass.segment, pass.sequence));
+      } else if (pass.buffered) {
+        awaiting.add(new Awaiting(new Use(pass.segment, pass.sequence), sweeper.afterOneLap()));
+      } else if (pass.tookShortcut) {
+        unfinished.add(new Use(pass.segment, pass.sequence));
       } else if (allListed) {
-        segments.markCleaned(victim, sequence.lsn());
+        segments.markCleaned(pass.segment, sequence.lsn());
       }
     }
-    victim = -1;
+    pass = null;
     givenUp = false;
     if (!indexOnly) {
       allowMoves();
@@ -366,14 +318,15 @@ public final class SegmentCleaner {
       return startNextChunk();
     }
 
-    void chunkDone() {
+    void chunkDone(int moved) {
+      movedBlocks += moved;
       stepped();
     }
   }
 
   /** False if nothing is left, or the cleaner must wait. */
   private boolean startNextChunk() {
-    if (givenUp || !holdsLiveData(victim, victimSequence) || !hasNextEntry()) {
+    if (givenUp || !holdsLiveData(pass.segment, pass.sequence) || !hasNextEntry()) {
       done();
       return false;
     }
@@ -385,332 +338,13 @@ public final class SegmentCleaner {
     List<PlacedEntry> some = new ArrayList<>();
     while (hasNextEntry() && some.size() < pace.blocks()) {
       PlacedEntry placed = entries.get(next++);
-      if (placed.entry().isBlock() && !isExhaustive() && isKnownDead(placed)) {
-        tookShortcut = true;
+      if (placed.entry().isBlock() && !pass.isExhaustive() && pass.isKnownDead(placed)) {
+        pass.tookShortcut = true;
       } else if (placed.entry().isBlock() || placed.entry().kind() == EntryKind.NODE) {
         some.add(placed);
       }
     }
-    new Chunk(some).lookUp(pace.lookups());
+    new VictimChunk(context, pass, some, chunks::chunkDone).lookUp(pace.lookups());
     return true;
-  }
-
-  private boolean isKnownDead(PlacedEntry placed) {
-    if (!placed.entry().isPacked()) {
-      return segments.isKnownDead(victim, placed.page());
-    }
-    int units = Place.liveUnits(placed.entry().storedBytes());
-    return segments.isKnownDead(victim, placed.page(), placed.offsetBytes(), units);
-  }
-
-  private long place(PlacedEntry placed) {
-    return placed.place(segments, victim);
-  }
-
-  /**
-   * A live block.
-   *
-   * @param snapshot whose map holds it; 0 for the volume's
-   * @param unchecked whether it was not looked up, and may be in any map or in none
-   */
-  private record LiveBlock(PlacedEntry placed, int snapshot, boolean unchecked) {
-    LogEntry entry() {
-      return placed.entry();
-    }
-  }
-
-  private record LiveLeaf(PlacedEntry placed, VolumeMap map) {}
-
-  /** A slice of the victim's entries that is looked up, read and rewritten together. */
-  private final class Chunk {
-    private final List<PlacedEntry> all;
-
-    /** By position in {@link #all}, since lookups end in any order; null for the others. */
-    private final LiveBlock[] found;
-
-    /** A victim has either blocks or index pages. */
-    private final List<LiveLeaf> leaves = new ArrayList<>();
-
-    private final List<Hold> holds = new ArrayList<>();
-    private List<LiveBlock> blocks = List.of();
-    private int lookedUp;
-    private int outstanding;
-    private BlockReader reads;
-    private int timesRead;
-
-    Chunk(List<PlacedEntry> all) {
-      this.all = all;
-      this.found = new LiveBlock[all.size()];
-    }
-
-    void lookUp(int workers) {
-      outstanding = workers;
-      for (int i = 0; i < workers; i++) {
-        new Lookups().start();
-      }
-    }
-
-    /** One of several workers that find the live entries. Each step loads at most one leaf. */
-    private final class Lookups extends Steps {
-      private int index;
-      private PlacedEntry placed;
-      private ReplicaContent content;
-
-      /** Null until the block was missing from a map. */
-      private SnapshotSearch search;
-
-      @Override
-      protected boolean step() {
-        VolumeMap candidate = search == null || stopped ? null : search.next();
-        if (candidate != null) {
-          findBlock(candidate);
-        } else if (stopped || lookedUp == all.size()) {
-          workerEnded();
-          return false;
-        } else {
-          takeEntry();
-        }
-        return true;
-      }
-
-      private void takeEntry() {
-        index = lookedUp++;
-        placed = all.get(index);
-        search = null;
-        OpenReplica replica = host.replica(placed.entry().replica());
-        content = replica == null ? null : replica.content();
-        VolumeMap map = content == null ? null : content.map(placed.entry().snapshot());
-        if (map == null) {
-          if (content != null && placed.entry().isBlock()) {
-            beginSearch(); // its snapshot was merged or has expired
-          }
-          stepped();
-        } else if (movesUnchecked(placed.entry())) {
-          buffered = true;
-          if (!map.buffer().supersedes(placed.entry(), place(placed))) {
-            found[index] = new LiveBlock(placed, 0, true);
-          }
-          stepped();
-        } else if (placed.entry().isBlock()) {
-          findBlock(map);
-        } else {
-          findIndexPage(map);
-        }
-      }
-
-      private boolean movesUnchecked(LogEntry entry) {
-        return mayBuffer
-            && entry.kind() == EntryKind.DATA
-            && entry.snapshot() == 0
-            && cache.bufferBudget().hasRoom();
-      }
-
-      private void beginSearch() {
-        search = new SnapshotSearch(content.snapshots(), placed.entry(), isExhaustive());
-        tookShortcut |= !isExhaustive();
-      }
-
-      private void findBlock(VolumeMap map) {
-        holdLeaf(map, placed.entry().block(), hold -> checkBlock(map, hold));
-      }
-
-      private void checkBlock(VolumeMap map, Hold hold) {
-        map.mergeMoveOf(placed.entry().block()); // it may be what keeps the victim live
-        if (map.place(placed.entry().block()) == place(placed)) {
-          found[index] = new LiveBlock(placed, map.snapshot(), false);
-          holds.add(hold);
-          search = null;
-        } else {
-          if (search == null) {
-            beginSearch();
-          }
-          search.notIn(map);
-          hold.release();
-        }
-        stepped();
-      }
-
-      private void findIndexPage(VolumeMap map) {
-        LogEntry entry = placed.entry();
-        long mid = entry.flag() ? entry.block() : VolumeMap.midOf(entry.block());
-        cache.holdMid(map, mid, unlessFailed(interior -> checkIndexPage(map, interior)));
-      }
-
-      /** Most stored leaves are outdated, which their interior page shows without reading them. */
-      private void checkIndexPage(VolumeMap map, Hold interior) {
-        LogEntry entry = placed.entry();
-        long word = entry.flag() ? NodeWord.NONE : map.leafWord(entry.block());
-        if (NodeWord.isNode(word) && NodeWord.pageNumber(word) == indexPageOf(placed)) {
-          leaves.add(new LiveLeaf(placed, map));
-          holds.add(interior);
-        } else {
-          rewrite(placed, map);
-          interior.release();
-        }
-        stepped();
-      }
-    }
-
-    private long indexPageOf(PlacedEntry placed) {
-      return segments.pageNumber(victim, placed.page()) + placed.entry().count() / PAGE_BYTES;
-    }
-
-    private void rewrite(PlacedEntry placed, VolumeMap map) {
-      LogEntry entry = placed.entry();
-      map.rewriteIfAt(
-          entry.flag(), entry.block(), indexPageOf(placed), (int) entry.count() % PAGE_BYTES);
-    }
-
-    /** They are neighbours in the victim, so a few reads load them all. */
-    private void rewriteLeaves(Runnable endTurn) {
-      cache.prefetch(
-          leaves.stream().map(LiveLeaf::map).toList(),
-          leaves.stream().mapToLong(leaf -> leaf.placed.entry().block()).toArray());
-      outstanding = leaves.size();
-      for (LiveLeaf leaf : leaves) {
-        long block = leaf.placed.entry().block() << Blocks.EXTENT_SHIFT;
-        Consumer<Hold> loaded =
-            hold -> {
-              rewrite(leaf.placed, leaf.map);
-              hold.release();
-              if (--outstanding == 0) {
-                endTurn.run();
-                finished();
-              }
-            };
-        cache.holdAtOnce(leaf.map, block, block + 1, MapCache.Need.READ, unlessFailed(loaded));
-      }
-    }
-
-    private void holdLeaf(VolumeMap map, long block, Consumer<Hold> then) {
-      MapCache.HoldCallback held = unlessFailed(then);
-      if (map.isHere(block, block + 1)) {
-        cache.holdAtOnce(map, block, block + 1, MapCache.Need.MERGE, held);
-        return;
-      }
-      host.admitLookup(endTurn ->
-          cache.holdAtOnce(
-              map,
-              block,
-              block + 1,
-              MapCache.Need.MERGE,
-              hold -> {
-                endTurn.run();
-                held.done(hold);
-              }));
-    }
-
-    private MapCache.HoldCallback unlessFailed(Consumer<Hold> then) {
-      return hold -> {
-        if (hold != null && !stopped) {
-          then.accept(hold);
-        }
-      };
-    }
-
-    private void workerEnded() {
-      if (--outstanding > 0 || stopped) {
-        return;
-      }
-      blocks = Arrays.stream(found).filter(Objects::nonNull).toList();
-      if (!leaves.isEmpty()) {
-        host.admitLookup(this::rewriteLeaves);
-      } else if (blocks.isEmpty()) {
-        finished();
-      } else {
-        read();
-      }
-    }
-
-    private void finished() {
-      holds.forEach(Hold::release);
-      chunks.chunkDone();
-    }
-
-    private void read() {
-      timesRead++;
-      long[] places = new long[blocks.size()];
-      int[] storedBytes = new int[blocks.size()];
-      for (int i = 0; i < places.length; i++) {
-        places[i] = place(blocks.get(i).placed);
-        storedBytes[i] = blocks.get(i).entry().storedBytes();
-      }
-      reads = BlockReader.acrossGaps(disk, pool, segments, places, storedBytes, this::readDone);
-      reads.start();
-    }
-
-    private void readDone() {
-      if (!stopped && !reads.allReadable() && timesRead < ReadAgain.READS_MAX) {
-        timers.after(ReadAgain.PAUSE_NANOS, this::retryRead);
-      } else if (!stopped) {
-        append();
-      }
-      reads.bytes().release();
-    }
-
-    private void retryRead() {
-      if (!stopped) {
-        read();
-      }
-    }
-
-    private void append() {
-      outstanding = 1;
-      int from = 0;
-      for (int i = 1; i <= blocks.size(); i++) {
-        if (i == blocks.size()
-            || replicaOf(i) != replicaOf(from)
-            || blocks.get(i).unchecked != blocks.get(from).unchecked) {
-          append(from, i);
-          from = i;
-        }
-      }
-      moved(false);
-    }
-
-    private int replicaOf(int index) {
-      return blocks.get(index).entry().replica();
-    }
-
-    private void append(int from, int end) {
-      OpenReplica replica = host.replica(replicaOf(from));
-      if (replica == null) {
-        return;
-      }
-      // A corrupt block needs its map, so an unchecked one is left to the exhaustive pass.
-      boolean unchecked = blocks.get(from).unchecked;
-      int[] indexes =
-          IntStream.range(from, end)
-              .filter(i -> !unchecked || reads.intact(i, blocks.get(i).entry().crc()))
-              .toArray();
-      if (indexes.length == 0) {
-        return;
-      }
-      LogEntry[] moved = Arrays.stream(indexes).mapToObj(this::movedEntry).toArray(LogEntry[]::new);
-      int[] sources = Arrays.stream(indexes).map(reads::at).toArray();
-      long[] places = Arrays.stream(indexes).mapToLong(i -> place(blocks.get(i).placed)).toArray();
-      outstanding++;
-      stream.submit(
-          new Append(replica, moved, sources, places, reads.bytes().retain(), 0, this::moved)
-              .unchecked(unchecked)
-              .causedBy(WriteCause.GC));
-    }
-
-    /** A corrupt block moves as BAD, which keeps its version for read repair. */
-    private LogEntry movedEntry(int index) {
-      LiveBlock living = blocks.get(index);
-      LogEntry entry = living.entry();
-      boolean intact = entry.kind() == EntryKind.DATA && reads.intact(index, entry.crc());
-      return intact
-          ? entry.moved(living.snapshot)
-          : entry.movedBad(living.snapshot, place(living.placed));
-    }
-
-    private void moved(boolean failure) {
-      if (--outstanding == 0 && !failure && !stopped) {
-        movedBlocks += blocks.size();
-        finished();
-      }
-    }
   }
 }

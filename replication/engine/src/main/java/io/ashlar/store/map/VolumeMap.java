@@ -11,7 +11,6 @@ import io.ashlar.store.MappedBlock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -35,19 +34,12 @@ public final class VolumeMap {
   private final UpdateBuffer buffer;
   private final BufferView buffered;
   private final TreeMap<Integer, Shard> shards = new TreeMap<>();
+  private final UnitCount count = new UnitCount(this);
   private long mappedBlocks;
   private long highestVersion;
   private long letGo;
   private long storedUnits;
   private boolean sealed;
-
-  /**
-   * Disk usage of the blocks above {@code countedAbove} in the extents below {@code countedEnd}.
-   */
-  private long countedUnits;
-
-  private long countedAbove;
-  private long countedEnd;
 
   /** The interior page in which {@link ReadAhead} last saw a walk. */
   long walkedMid = Long.MIN_VALUE;
@@ -130,19 +122,19 @@ public final class VolumeMap {
    */
   public long mappedBlocksIn(long firstBlock, long endBlock) {
     long end = endBlock >>> EXTENT_SHIFT;
-    long count = snapshot == 0 ? buffer.additionsIn(firstBlock >>> EXTENT_SHIFT, end) : 0;
+    long blocks = snapshot == 0 ? buffer.additionsIn(firstBlock >>> EXTENT_SHIFT, end) : 0;
     long extent = nextStoredAbove(0, firstBlock >>> EXTENT_SHIFT);
     while (extent >= 0 && extent < end) {
       long until = Math.min(end, firstExtentOf(midOf(extent) + 1));
       InteriorPage mid = mid(extent);
-      count +=
+      blocks +=
           mid == null
               ? Math.ceilDiv(
                   NodeWord.mappedBlocks(midWord(extent)) * (until - extent), EXTENTS_IN_NODE)
               : mid.currentMappedBlocks(indexInMid(extent), indexInMid(until - 1) + 1);
       extent = nextStoredAbove(0, until);
     }
-    return count;
+    return blocks;
   }
 
   /**
@@ -192,49 +184,11 @@ public final class VolumeMap {
     storedUnits = kept.storedUnits();
     sealed = kept.sealed();
     shards.putAll(kept.shards());
-    restartCount();
+    count.restart();
   }
 
-  // ---- counting the blocks above a version
-
-  /**
-   * The disk usage of the blocks above a version, in units of 16 bytes; empty until {@link
-   * #countExtent} has covered the map. Updates keep it current from then on, until another version
-   * is asked for.
-   */
-  public OptionalLong unitsAbove(long version) {
-    return nextUncounted(version) < 0 ? OptionalLong.of(countedUnits) : OptionalLong.empty();
-  }
-
-  /** The next extent that {@link #unitsAbove} lacks, or -1. */
-  public long nextUncounted(long version) {
-    if (version != countedAbove) {
-      countedAbove = version;
-      restartCount();
-    }
-    long next = countedEnd == Long.MAX_VALUE ? -1 : nextStoredAbove(version, countedEnd);
-    countedEnd = next < 0 ? Long.MAX_VALUE : next;
-    return next;
-  }
-
-  /** Counts a pinned extent, unless the count has restarted since it was the next one. */
-  public void countExtent(long extent) {
-    if (extent != countedEnd) {
-      return;
-    }
-    countedEnd++;
-    Leaf leaf = leaf(extent);
-    for (int i = 0; leaf != null && i < EXTENT_BLOCKS; i++) {
-      if (Place.isData(leaf.place(i)) && leaf.version(i) > countedAbove) {
-        countedUnits += leaf.liveUnits(i);
-      }
-    }
-  }
-
-  /** Also needed when blocks leave the map unread. */
-  private void restartCount() {
-    countedUnits = 0;
-    countedEnd = 0;
+  public UnitCount count() {
+    return count;
   }
 
   /** The heap that the roots take. */
@@ -363,7 +317,7 @@ public final class VolumeMap {
     return earlier < 0 ? stored : earlier;
   }
 
-  private long nextStoredAbove(long version, long fromExtent) {
+  long nextStoredAbove(long version, long fromExtent) {
     long extent = fromExtent;
     while (true) {
       long mid = extent >>> InteriorPage.LEAVES_SHIFT;
@@ -429,7 +383,7 @@ public final class VolumeMap {
     return matches ? move : null;
   }
 
-  private long storedPlace(long block) {
+  long storedPlace(long block) {
     long extent = block >>> EXTENT_SHIFT;
     Leaf leaf = leaf(extent);
     if (leaf != null) {
@@ -525,51 +479,12 @@ public final class VolumeMap {
     }
   }
 
-  private void loadPages(long extent) {
+  void loadPages(long extent) {
     if (mid(extent) == null && NodeWord.isNode(midWord(extent))) {
       cache.loadInterior(this, extent);
     }
     if (!isLoaded(extent)) {
       cache.loadLeaf(this, extent);
-    }
-  }
-
-  /** Receives the content of the index pages, which lacks the buffered updates. */
-  public interface BlockVisitor {
-    /** A block with data, or a lost one. */
-    void block(long block, long place, int liveUnits);
-
-    /** The reference to a stored index page. */
-    default void page(long word) {}
-  }
-
-  /** Traverses a shard with blocking I/O, for inspection. */
-  public void visitNow(int shardNumber, BlockVisitor visitor) {
-    Shard shard = shards.get(shardNumber);
-    for (int i = 0; i < Shard.MIDS; i++) {
-      long firstExtent = firstExtentOf(shard.firstMid() + i);
-      if (NodeWord.isNode(shard.word(i))) {
-        visitor.page(shard.word(i));
-      }
-      if (shard.mid(i) != null || NodeWord.isNode(shard.word(i))) {
-        for (int extent = 0; extent < EXTENTS_IN_NODE; extent++) {
-          visitExtent(firstExtent + extent, visitor);
-        }
-      }
-    }
-  }
-
-  private void visitExtent(long extent, BlockVisitor visitor) {
-    loadPages(extent);
-    if (NodeWord.isNode(leafWord(extent))) {
-      visitor.page(leafWord(extent));
-    }
-    Leaf leaf = leaf(extent);
-    for (int i = 0; i < EXTENT_BLOCKS; i++) {
-      long block = (extent << EXTENT_SHIFT) + i;
-      if (storedPlace(block) != Place.NONE) {
-        visitor.block(block, storedPlace(block), leaf == null ? 0 : leaf.liveUnits(i));
-      }
     }
   }
 
@@ -778,7 +693,7 @@ public final class VolumeMap {
     }
   }
 
-  private void releaseBlock(Leaf leaf, int i, boolean retained) {
+  void releaseBlock(Leaf leaf, int i, boolean retained) {
     if (Place.isData(leaf.place(i))) {
       addLive(leaf, i, -1);
       if (!retained) {
@@ -790,9 +705,7 @@ public final class VolumeMap {
   private void addLive(Leaf leaf, int i, int sign) {
     int units = sign * leaf.liveUnits(i);
     storedUnits += units;
-    if (leaf.number() < countedEnd && leaf.version(i) > countedAbove) {
-      countedUnits += units;
-    }
+    count.changed(leaf.number(), leaf.version(i), units);
     cache.store().blockLive(leaf.pageNumber(i), units);
   }
 
@@ -838,7 +751,7 @@ public final class VolumeMap {
   /** Marks all blocks of a leaf as lost and corrects the block count. */
   void markLost(Leaf leaf, long word) {
     leaf.markLost();
-    restartCount();
+    count.restart();
     mappedBlocks += EXTENT_BLOCKS - NodeWord.mappedBlocks(word);
     cache.markDirty(leaf);
   }
@@ -848,7 +761,7 @@ public final class VolumeMap {
     long version = mid.shard.version(mid.index);
     mid.fill(
         version, version == 0 ? NodeWord.NONE : NodeWord.LOST); // without a version it was empty
-    restartCount();
+    count.restart();
     mappedBlocks -= NodeWord.mappedBlocks(word);
     cache.markDirty(mid);
   }
@@ -963,7 +876,7 @@ public final class VolumeMap {
   void reclaimSubtree(boolean leaf, long number, long word) {
     if (NodeWord.isNode(word)) {
       mappedBlocks -= NodeWord.mappedBlocks(word);
-      restartCount();
+      count.restart();
       long name = Address.of(snapshot, number);
       cache.store().reclaim(new DeadNode(replica, leaf, sealed, name, word));
     }
@@ -1019,40 +932,10 @@ public final class VolumeMap {
     }
     // Each root is released before the next one adds to the reclamation queue.
     while (!shards.isEmpty()) {
-      Shard shard = shards.pollFirstEntry().getValue();
-      for (int i = 0; i < Shard.MIDS; i++) {
-        InteriorPage mid = shard.mid(i);
-        if (mid == null || cache.tryEvict(mid)) {
-          reclaimSubtree(false, shard.firstMid() + i, shard.word(i));
-        } else {
-          drop(mid);
-        }
-      }
+      new ShardRelease(this, cache).release(shards.pollFirstEntry().getValue());
     }
     heapBytes = -1;
-    restartCount();
+    count.restart();
     mappedBlocks = 0;
-  }
-
-  private void drop(InteriorPage mid) {
-    for (int i = 0; i < InteriorPage.LEAVES; i++) {
-      Leaf leaf = mid.leaf(i);
-      if (leaf == null) {
-        reclaimSubtree(true, mid.firstExtent() + i, mid.word(i));
-      } else {
-        for (int block = 0; block < EXTENT_BLOCKS; block++) {
-          releaseBlock(leaf, block, false);
-        }
-        drop((Node) leaf);
-      }
-    }
-    drop((Node) mid);
-  }
-
-  private void drop(Node node) {
-    if (NodeWord.isNode(node.word())) {
-      cache.store().nodeLive(node.word(), -1);
-    }
-    cache.remove(node);
   }
 }

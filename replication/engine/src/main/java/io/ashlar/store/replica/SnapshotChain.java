@@ -145,7 +145,7 @@ public final class SnapshotChain implements Keeper {
     highestNumber = Math.max(highestNumber, number);
     byTag.put(Address.tag(number), layer);
     // While the map is empty, its count is complete without a scan.
-    var _ = layer.map.nextUncounted(sharedUpTo(layer));
+    var _ = layer.map.count().nextUncounted(sharedUpTo(layer));
     return layer.map;
   }
 
@@ -200,7 +200,7 @@ public final class SnapshotChain implements Keeper {
     long shared = sharedUpTo(layer);
     return shared == Version.NONE
         ? OptionalLong.of(layer.map.storedUnits())
-        : layer.map.unitsAbove(shared);
+        : layer.map.count().unitsAbove(shared);
   }
 
   /** Whether a snapshot, deleted or not, may hold a block of this version. */

@@ -7,6 +7,7 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.block.BlockSeal;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.format.Format;
+import io.ashlar.store.map.MapVisitor;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.Place;
 import io.ashlar.store.map.Shard;
@@ -129,9 +130,10 @@ public final class StoreProbe {
 
   private static long liveUnits(Segments segments, VolumeMap map, Shard shard) {
     long[] units = new long[1];
-    map.visitNow(
+    MapVisitor.visitNow(
+        map,
         shard.number(),
-        new VolumeMap.BlockVisitor() {
+        new MapVisitor() {
           @Override
           public void block(long block, long place, int liveUnits) {
             units[0] +=
