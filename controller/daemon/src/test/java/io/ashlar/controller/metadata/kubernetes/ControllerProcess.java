@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** A controller in a JVM of its own with the launcher's flags, so that its cost can be measured. */
@@ -98,6 +99,20 @@ final class ControllerProcess implements AutoCloseable {
       curl.addAll(List.of("--json", parts[1]));
     }
     return output(curl.toArray(String[]::new));
+  }
+
+  /** Runs the CLI, and returns its exit status and the seconds that it took, with its start. */
+  String timeCommand(String words) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("../../deploy/launch"));
+    command.addAll(List.of(words.split(" ")));
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    builder.environment().put("ASHLAR_API", "unix://" + apiSocket);
+    long start = System.nanoTime();
+    int status = builder.start().waitFor();
+    return String.format(Locale.ROOT, "%d %.2f", status, (System.nanoTime() - start) / 1e9);
   }
 
   Duration cpu() {

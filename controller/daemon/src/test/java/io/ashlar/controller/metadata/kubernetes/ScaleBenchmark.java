@@ -9,6 +9,9 @@ import io.ashlar.controller.metadata.Records;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.csi.v1.ControllerGetVolumeRequest;
+import io.ashlar.csi.v1.GetCapacityRequest;
+import io.ashlar.csi.v1.ListSnapshotsRequest;
 import io.ashlar.csi.v1.ListVolumesRequest;
 import io.ashlar.model.Member;
 import io.ashlar.model.ReplicaState;
@@ -22,6 +25,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -54,6 +59,18 @@ final class ScaleBenchmark {
           "/volumes?namespace=default&selector=app",
           "/volumes/default:pvc-7",
           "/volumes/default:pvc-7/history",
+          "/volumes/default:pvc-7/diagnosis",
+          "/cluster",
+          "/nodes/node-1",
+          "/disks",
+          "/io",
+          "/power-loss-waits",
+          "/recovery",
+          "/recovery/manifests",
+          "/schedules",
+          "/mirrors",
+          "/drills",
+          "/restores",
           "/snapshots",
           "/backups",
           "/trash",
@@ -62,6 +79,33 @@ final class ScaleBenchmark {
           "/what-if?nodes=node-1",
           "/restore-plans {'namespace':'default','claims':['pvc-7'],'at':'1m'}",
           "/restore-plans {'namespace':'default'}");
+
+  private static final List<String> COMMANDS =
+      List.of(
+          "version",
+          "status",
+          "usage",
+          "events",
+          "top --count 1",
+          "cluster get",
+          "node list",
+          "node get node-1",
+          "disk list",
+          "volume list",
+          "volume list -o json",
+          "volume get default/pvc-7",
+          "volume history default/pvc-7",
+          "volume set default/pvc-7 iops-limit=1000",
+          "volume diagnose default/pvc-7",
+          "snapshot list",
+          "backup list",
+          "backup drills",
+          "schedule list",
+          "mirror list",
+          "operation list",
+          "trash list",
+          "restore default --dry-run",
+          "cluster recover");
 
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private KubernetesClient client;
@@ -131,7 +175,33 @@ final class ScaleBenchmark {
           "%d volumes: %s: status and seconds %s, again %s",
           count, request, controller.time(request), controller.time(request));
     }
+    for (String command : COMMANDS) {
+      print(
+          "%d volumes: ashlar %s: status and seconds %s",
+          count, command, controller.timeCommand(command));
+    }
+    timeCsi(controller, count);
     return cost;
+  }
+
+  private void timeCsi(ControllerProcess controller, int count) {
+    String id = records.get(VolumeKeys.ofName("pvc-7")).orElseThrow().value().id().value();
+    Map<String, IntConsumer> calls =
+        Map.of(
+            "ListVolumes", _ -> listed(controller),
+            "ListSnapshots",
+                _ -> controller.csi().listSnapshots(ListSnapshotsRequest.getDefaultInstance()),
+            "GetCapacity",
+                _ -> controller.csi().getCapacity(GetCapacityRequest.getDefaultInstance()),
+            "ControllerGetVolume",
+                _ ->
+                    controller
+                        .csi()
+                        .controllerGetVolume(
+                            ControllerGetVolumeRequest.newBuilder().setVolumeId(id).build()));
+    new TreeMap<>(calls)
+        .forEach((name, call) ->
+            print("%d volumes: %s: %.1f ms", count, name, median(5, call, _ -> {})));
   }
 
   private static int listed(ControllerProcess controller) {

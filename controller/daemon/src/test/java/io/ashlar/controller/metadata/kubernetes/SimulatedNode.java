@@ -60,6 +60,7 @@ final class SimulatedNode extends NodeAgentGrpc.NodeAgentImplBase implements Aut
   private void register() {
     var _ =
         stub()
+            .withWaitForReady() // the control port opens after the CSI socket
             .register(
                 RegisterRequest.newBuilder()
                     .setNodeId(id.value())
