@@ -11,6 +11,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.ReadRouting;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.WriteThrough;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,7 @@ final class ControlMapping {
             ReadRouting.Policy.of(message.getReadPolicy()),
             message.getZonesMap().entrySet().stream()
                 .collect(Collectors.toMap(it -> new NodeId(it.getKey()), Map.Entry::getValue))),
+        WriteThrough.of(message.getWriteThrough()),
         AdviceMapping.advice(message));
   }
 

@@ -86,6 +86,9 @@ public interface Disk extends AutoCloseable {
    */
   void sync(Callback done);
 
+  /** A hint that a {@link #sync} follows the running one, so that a cache can start its writes. */
+  default void expectSync() {}
+
   /** How many operations needed a thread, because the kernel would not queue them. */
   default long threadTransfers() {
     return 0;

@@ -20,6 +20,9 @@ public final class FeatureLevel {
   /** Disks may buffer map updates, which takes disk format 6. */
   public static final int MAP_BUFFER = 9;
 
+  /** Volumes may have the parameter write-through. */
+  public static final int WRITE_THROUGH = 9;
+
   private FeatureLevel() {}
 
   /** The level that a protobuf {@code uint32} stands for; an unset field is {@link #FIRST}. */

@@ -10,6 +10,7 @@ import java.util.function.ToLongFunction;
 /** The values that a {@link VolumeParameter} takes, and their spellings. */
 public enum ParameterType {
   FLAG("true or false"),
+  AUTO_FLAG("auto, true or false"),
   COUNT("a number from 0 to 5"),
   REPLICAS("auto, or a number from 0 to 5"),
   CODEC("lz4, zstd or none"),
@@ -58,6 +59,7 @@ public enum ParameterType {
     String lower = text.toLowerCase(Locale.ROOT);
     return switch (this) {
       case FLAG -> flag(text).map(String::valueOf);
+      case AUTO_FLAG -> matching(lower, VolumeParameter.AUTO).or(() -> FLAG.canonical(text));
       case COUNT -> matching(text.replaceFirst("^\\+?0*(?=[0-9])", ""), "[0-5]");
       case REPLICAS ->
           lower.equals(VolumeParameter.AUTO) ? Optional.of(lower) : COUNT.canonical(text);

@@ -166,6 +166,12 @@ public enum VolumeParameter {
       "1Mi",
       "How much the kernel reads ahead of a buffered read, and around a fault in a mapped file. A"
           + " change applies when the volume is next mounted."),
+  WRITE_THROUGH(
+      Support.MUTABLE,
+      ParameterType.AUTO_FLAG,
+      "auto",
+      "Makes each write durable at once, so that a flush needs no round trip. With auto, a volume"
+          + " does that while it is faster. Flushed data is safe with any value."),
   NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),
@@ -186,7 +192,7 @@ public enum VolumeParameter {
 
   public static final String PREFIX = "ashlar.io/";
 
-  /** The value of {@link #REPLICAS} that leaves the count to the controller. */
+  /** The value that leaves the choice to Ashlar. */
   public static final String AUTO = "auto";
 
   /** Ondat's prefix, accepted wherever {@link #PREFIX} is. */

@@ -19,6 +19,7 @@ public record VolumeView(
     Membership membership,
     IoLimits limits,
     ReadRouting reads,
+    WriteThrough writeThrough,
     Optional<PeerAdvice> advice) {
 
   /** In-sync copies that writes need. */
@@ -37,6 +38,7 @@ public record VolumeView(
         membership,
         limits,
         next,
+        writeThrough,
         advice);
   }
 
@@ -51,6 +53,22 @@ public record VolumeView(
         membership,
         limits,
         reads,
+        writeThrough,
         next);
+  }
+
+  public VolumeView withWriteThrough(WriteThrough next) {
+    return new VolumeView(
+        volume,
+        revision,
+        sizeBytes,
+        replicas,
+        failureMode,
+        compression,
+        membership,
+        limits,
+        reads,
+        next,
+        advice);
   }
 }

@@ -24,6 +24,7 @@ public final class TestVolumeViews {
         membership,
         IoLimits.NONE,
         ReadRouting.UNKNOWN,
+        WriteThrough.AUTO,
         Optional.empty());
   }
 }

@@ -177,6 +177,11 @@ record BlamedStore(ReplicaStore store, Culprit culprit) implements ReplicaStore 
   }
 
   @Override
+  public long durableWriteNanos() {
+    return store.durableWriteNanos();
+  }
+
+  @Override
   public long deviceLatencyNanos() {
     return store.deviceLatencyNanos();
   }

@@ -151,6 +151,11 @@ final class ClonedStore implements ReplicaStore {
   }
 
   @Override
+  public long durableWriteNanos() {
+    return own.durableWriteNanos();
+  }
+
+  @Override
   public long deviceLatencyNanos() {
     return own.deviceLatencyNanos();
   }

@@ -217,6 +217,11 @@ public interface ReplicaStore {
     return 0;
   }
 
+  /** The highest {@link MonitoredDisk#durableWriteNanos} of the replica's disks. */
+  default long durableWriteNanos() {
+    return 0;
+  }
+
   /** The highest {@link MonitoredDisk#stalledNanos} of the replica's disks. */
   default long stalledNanos() {
     return MonitoredDisk.IDLE;

@@ -47,7 +47,8 @@ public enum Command {
   COMPARE(47),
   COMPARED(48),
   FLUSH_NOTICE(49),
-  RESERVE(50);
+  RESERVE(50),
+  SYNC_PROBE(51);
 
   private static final Command[] BY_CODE =
       new Command[Arrays.stream(values()).mapToInt(Command::code).max().orElseThrow() + 1];

@@ -88,7 +88,10 @@ public interface Message {
       long attempt,
       long highest,
       long features)
-      implements Message {}
+      implements Message {
+    /** The feature bit for {@link WriteMode#DURABLE} and {@link SyncProbe}. */
+    public static final long DURABLE_WRITES = 1;
+  }
 
   /** Refuses the peer and ends the connection. The reason is for the operator. */
   record Refused(long request, String reason) implements Message {}
@@ -145,7 +148,9 @@ public interface Message {
     /** Unconditionally, for convergence over a corrupt block that was never acknowledged. */
     EXACT(1),
     /** Only where the version is equal and the stored bytes fail their check. */
-    REPAIR(2);
+    REPAIR(2),
+    /** Like IF_NEWER, but the replica syncs before it responds. */
+    DURABLE(3);
 
     private final int code;
 

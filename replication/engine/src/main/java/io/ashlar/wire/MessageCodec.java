@@ -158,6 +158,7 @@ public final class MessageCodec {
       }
       case Ordered m -> writeOrder(m, to);
       case Probe _ -> Command.PROBE;
+      case SyncProbe _ -> Command.SYNC_PROBE;
       case FlushNotice m -> {
         to.i64(m.version()).i64(m.sizeBytes());
         yield Command.FLUSH_NOTICE;
@@ -294,6 +295,7 @@ public final class MessageCodec {
       case FORWARD_OPEN -> ForwardedCodec.open(request, in);
       case FORWARD_SERVING -> new Forwarded.Serving(request, in.i64(), in.i64());
       case PROBE -> new Probe(request);
+      case SYNC_PROBE -> new SyncProbe(request);
       case FLUSH_NOTICE -> new FlushNotice(request, epoch, in.i64(), in.i64());
       case SWEEP_BEGIN,
           SWEEP_ADVANCE,

@@ -292,6 +292,11 @@ public final class ScriptedCluster implements CoordinatorEffects {
   }
 
   private CompletableFuture<Status> submit(Kind kind, int block, int blocks, Payload payload) {
+    return submit(kind, block, blocks, false, payload);
+  }
+
+  private CompletableFuture<Status> submit(
+      Kind kind, int block, int blocks, boolean fua, Payload payload) {
     CompletableFuture<Status> answer = new CompletableFuture<>();
     long offset = (long) block * Blocks.BLOCK_BYTES;
     machine.submit(
@@ -300,7 +305,7 @@ public final class ScriptedCluster implements CoordinatorEffects {
             kind,
             offset,
             (long) blocks * Blocks.BLOCK_BYTES,
-            false,
+            fua,
             payload,
             (status, data) -> answer.complete(status)),
         now);
@@ -322,6 +327,10 @@ public final class ScriptedCluster implements CoordinatorEffects {
 
   public CompletableFuture<Status> trim(int block, int blocks) {
     return submit(Kind.TRIM, block, blocks, null);
+  }
+
+  CompletableFuture<Status> withFua(Kind kind, int block) {
+    return submit(kind, block, 1, true, kind == Kind.WRITE ? pool.lease(Blocks.BLOCK_BYTES) : null);
   }
 
   CompletableFuture<Status> flush() {

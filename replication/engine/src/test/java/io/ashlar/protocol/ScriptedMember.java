@@ -45,7 +45,8 @@ public final class ScriptedMember {
   long flushed;
   boolean refusesResync;
   public long grantedBlocks = 1_000;
-  long syncCoverage = SyncCoverage.EARLIER_WRITES;
+  boolean coversEarlier = true;
+  long features = Welcome.DURABLE_WRITES;
 
   private final ScriptedCluster cluster;
   private final List<Message> heard = new ArrayList<>();
@@ -180,7 +181,7 @@ public final class ScriptedMember {
   Message answerTo(Message message) {
     long request = message.request();
     return switch (message) {
-      case Hello hello -> new Welcome(request, promise, 1, clean, true, attempt, highest, 0);
+      case Hello hello -> new Welcome(request, promise, 1, clean, true, attempt, highest, features);
       case Seal seal -> {
         promise = seal.epoch();
         yield new Sealed(
@@ -191,13 +192,20 @@ public final class ScriptedMember {
           highest = Math.max(highest, version);
         }
         write.discard();
-        yield done(request);
+        boolean covers = coversEarlier && write.mode() == Message.WriteMode.DURABLE;
+        yield new Done(
+            request, Outcome.OK, grantedBlocks, covers ? SyncCoverage.EARLIER_THAN_WRITE : 0);
       }
       case MarkClean mark -> {
         clean = true;
         yield done(request);
       }
-      case Message.Sync _ -> new Done(request, Outcome.OK, grantedBlocks, syncCoverage);
+      case Message.Sync _ ->
+          new Done(
+              request,
+              Outcome.OK,
+              grantedBlocks,
+              coversEarlier ? SyncCoverage.EARLIER_WRITES : SyncCoverage.ACKNOWLEDGED_WRITES);
       case FlushNotice notice -> {
         flushed = Math.max(flushed, notice.version());
         yield new Done(request, Outcome.OK, grantedBlocks, flushed);

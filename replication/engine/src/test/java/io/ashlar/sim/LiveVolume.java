@@ -29,6 +29,7 @@ import io.ashlar.model.TestVolumeViews;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.WriteThrough;
 import io.ashlar.protocol.machine.CoordinatorMachine;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -72,6 +73,7 @@ final class LiveVolume implements RecordStore {
   private boolean refused;
   long writtenBytes;
   ReadRouting reads = new ReadRouting(ReadRouting.Policy.ZONE, Map.of());
+  WriteThrough writeThrough = WriteThrough.AUTO;
   private Runnable onCompletion = () -> {};
 
   LiveVolume(LiveCluster cluster, VolumeId id, List<LiveNode> on) {
@@ -178,7 +180,8 @@ final class LiveVolume implements RecordStore {
             FailureMode.ALWAYSON,
             Compression.NONE,
             membership)
-        .withReads(reads);
+        .withReads(reads)
+        .withWriteThrough(writeThrough);
   }
 
   void change(UnaryOperator<Membership> step) {
@@ -331,6 +334,10 @@ final class LiveVolume implements RecordStore {
   // ---- the client
 
   void write(long first, int blocks) {
+    write(first, blocks, false, () -> {});
+  }
+
+  void write(long first, int blocks, boolean fua, Runnable then) {
     long stamp = ++cluster.stamps;
     Payload payload = cluster.pool.lease(blocks * BLOCK_BYTES);
     for (int i = 0; i < blocks; i++) {
@@ -338,7 +345,7 @@ final class LiveVolume implements RecordStore {
       payload.view().putLong(i * BLOCK_BYTES, stamp);
     }
     writtenBytes += payload.lengthBytes();
-    submit(BlockRequest.Kind.WRITE, first, blocks, payload);
+    submit(BlockRequest.Kind.WRITE, first, blocks, fua, payload, then);
   }
 
   /** Writes and waits. Returns false if a pool was full. */
@@ -362,7 +369,11 @@ final class LiveVolume implements RecordStore {
   }
 
   void flush() {
-    submit(BlockRequest.Kind.FLUSH, 0, 0, null);
+    flush(() -> {});
+  }
+
+  void flush(Runnable then) {
+    submit(BlockRequest.Kind.FLUSH, 0, 0, false, null, then);
   }
 
   /** Keeps this many requests in flight, until {@link #stopLoad}. */
@@ -394,6 +405,16 @@ final class LiveVolume implements RecordStore {
   }
 
   private void submit(BlockRequest.Kind kind, long first, long blocks, Payload payload) {
+    submit(kind, first, blocks, false, payload, () -> {});
+  }
+
+  private void submit(
+      BlockRequest.Kind kind,
+      long first,
+      long blocks,
+      boolean fua,
+      Payload payload,
+      Runnable then) {
     outstanding++;
     coordinator.submit(
         session,
@@ -401,7 +422,7 @@ final class LiveVolume implements RecordStore {
             kind,
             first * BLOCK_BYTES,
             blocks * BLOCK_BYTES,
-            false,
+            fua,
             payload,
             (status, data) -> {
               refused = mayBeRefused && status == BlockRequest.Status.NO_SPACE;
@@ -414,6 +435,7 @@ final class LiveVolume implements RecordStore {
                 data.release();
               }
               onCompletion.run();
+              then.run();
             }));
   }
 

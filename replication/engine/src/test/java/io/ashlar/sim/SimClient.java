@@ -185,7 +185,8 @@ final class SimClient {
       return trimOfAnExtent();
     }
     if (kind < FIRST_READ) {
-      return request(Kind.WRITE, cluster.nextStamp(), rng.oneIn(20), false);
+      return request(
+          Kind.WRITE, cluster.nextStamp(), rng.oneIn(cluster.commits().fuaOneIn()), false);
     }
     if (kind < FIRST_TRIM) {
       return request(Kind.READ, 0, false, readsOnly);
@@ -215,6 +216,9 @@ final class SimClient {
     unanswered.add(request);
     request.start = cluster.events().now();
     request.ops = begin(request);
+    if (request.fua) {
+      cluster.commits().fuaWriteBegan();
+    }
     request.late = cluster.multiAttach().isFenced(node.id(), generation);
     request.ops.forEach(
         op -> op.dropped = request.late && !cluster.multiAttach().awaitsTakeover(node.id()));
@@ -322,6 +326,9 @@ final class SimClient {
           op.durable = request.fua;
         }
         cluster.summary().writes++;
+        if (request.fua) {
+          cluster.commits().flushed();
+        }
         if (!isWhole(request)) {
           cluster.summary().partialWrites++;
         }

@@ -6,13 +6,15 @@ import java.util.Optional;
 
 /**
  * In one run of six the client commits like a database: a few writes, then a flush. The coordinator
- * then syncs early and completes flushes without a message, so the disks are examined just after
- * some of them (I23). In a third of these runs, one node syncs like release 0.2.0.
+ * then writes durably and completes flushes without a message, so the disks are examined just after
+ * some of them (I23), and during and after FUA writes (I45). In a third of all runs, one node
+ * changes between this release and the previous one.
  */
 final class SimCommits {
   private static final List<List<Integer>> PATTERNS =
       List.of(List.of(1), List.of(2, 1), List.of(3));
-  private static final int BLACKOUTS_MAX = 4;
+  private static final int BLACKOUTS_MAX = 8;
+  private static final long WRITE_NANOS_MAX = 1_000_000;
 
   private final SimCluster cluster;
   private final SimRng rng;
@@ -31,7 +33,7 @@ final class SimCommits {
     this.writers = rng.oneIn(3) ? 2 : 1;
     this.lengths = PATTERNS.get(rng.nextInt(PATTERNS.size()));
     NodeId node = new NodeId("n" + (1 + rng.nextInt(cluster.options().copies())));
-    this.released = on && rng.oneIn(3) ? Optional.of(node) : Optional.empty();
+    this.released = rng.oneIn(3) ? Optional.of(node) : Optional.empty();
   }
 
   boolean isOn() {
@@ -42,9 +44,9 @@ final class SimCommits {
     return on ? writers : cluster.options().concurrency();
   }
 
-  /** Whether a sync on this node may start before the writes that preceded it. */
+  /** Whether a new connection finds the previous release on this node. */
   boolean isReleased(NodeId node) {
-    return released.equals(Optional.of(node));
+    return released.equals(Optional.of(node)) && rng.oneIn(2);
   }
 
   /** Whether the next request is a flush. Some commits are longer than expected. */
@@ -58,11 +60,25 @@ final class SimCommits {
     return true;
   }
 
+  /** A flush or a FUA write has completed. */
   void flushed() {
+    maybeCutPower(0);
+  }
+
+  void fuaWriteBegan() {
+    maybeCutPower(rng.between(0, WRITE_NANOS_MAX));
+  }
+
+  /** How rare FUA is among the writes. */
+  int fuaOneIn() {
+    return on ? 4 : 20;
+  }
+
+  private void maybeCutPower(long afterNanos) {
     if (on && cluster.injectsFaults() && blackouts < BLACKOUTS_MAX && rng.oneIn(40)) {
       blackouts++;
       cluster.summary().commitBlackouts++;
-      cluster.events().after(0, () -> cluster.checks().survivesBlackout(rng));
+      cluster.events().after(afterNanos, () -> cluster.checks().survivesBlackout(rng));
     }
   }
 }

@@ -57,6 +57,7 @@ public final class SimDisk implements Disk {
   private long syncDelayNanos;
   private long discardNanosMax;
   private long syncs;
+  private long requests;
   private long writtenBytes;
   private boolean offloads;
   private boolean vectored;
@@ -118,6 +119,11 @@ public final class SimDisk implements Disk {
     offloads = traits.oneIn(2);
     vectored = traits.fork("vectored").oneIn(2);
     return discarding(traits.oneIn(2) ? 0 : traits.oneIn(2) ? 1_000_000 : 200_000_000);
+  }
+
+  /** Asynchronous writes and syncs so far. A durable write is one. */
+  public long requests() {
+    return requests;
   }
 
   public long syncs() {
@@ -314,6 +320,7 @@ public final class SimDisk implements Disk {
     }
     byte[] bytes = joined.array();
     writtenBytes += bytes.length;
+    requests++;
     Running write = new Running(offsetBytes, bytes, journalWrite(offsetBytes, bytes));
     running.add(write);
     later(
@@ -368,6 +375,7 @@ public final class SimDisk implements Disk {
 
   @Override
   public void sync(Callback done) {
+    requests++;
     long covered = medium.writes();
     SimJournal journal = medium.journal();
     int number = journal == null ? 0 : journal.syncBegun();

@@ -8,7 +8,6 @@ import io.ashlar.wire.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +62,8 @@ public final class SimNetwork {
    * @param answered may change the blocks that a coordinator has asked for, on their way to its
    *     node
    * @param coverage notes what arrives
-   * @param released whether a node syncs like release 0.2.0, without waiting for earlier writes
+   * @param released whether a node's next connection is like one of the previous release, without
+   *     durable writes
    */
   SimNetwork(
       SimEvents events,
@@ -262,8 +262,8 @@ public final class SimNetwork {
 
     private boolean detached;
 
-    /** The syncs that were sent to a released node. */
-    private final Set<Long> releasedSyncs = new HashSet<>();
+    /** The replica at this end is of the previous release. */
+    private boolean isReleased;
 
     End(SimNode from, SimLoop loop, SimNode to, Link.Handler<Message> handler) {
       this.from = from;
@@ -318,13 +318,10 @@ public final class SimNetwork {
       if (peer.coordinates && message instanceof Message.Data data) {
         message = new Message.Data(data.request(), answered.apply(to, data.run()));
       }
-      if (message instanceof Message.Done done && peer.releasedSyncs.contains(done.request())) {
-        message = new Message.Done(done.request(), done.outcome(), done.granted(), 0);
-      }
-      if (message instanceof Message.Sync && released.test(to.id())) {
-        releasedSyncs.add(message.request());
-        arrive(message, 1); // overtakes the writes under way
-        return;
+      isReleased |= message instanceof Message.Welcome && released.test(from.id());
+      message = isReleased ? SimMessages.fromRelease(message) : message;
+      if (peer.isReleased) {
+        SimMessages.requireKnownToRelease(message);
       }
       lastArrival =
           Math.max(

@@ -12,6 +12,7 @@ import io.ashlar.model.TestVolumeViews;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeNodes;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.WriteThrough;
 import io.ashlar.store.ReplicaStore.Callback;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,10 @@ public final class SimRecordStore {
     this.changed = changed;
     this.events = events;
     this.rng = rng;
-    this.view = first.withReads(drawRouting(rng.fork("reads"), first));
+    this.view =
+        first
+            .withReads(drawRouting(rng.fork("reads"), first))
+            .withWriteThrough(drawWriteThrough(rng.fork("write-through")));
   }
 
   VolumeView view() {
@@ -319,6 +323,12 @@ public final class SimRecordStore {
       set(next);
       return true;
     }
+  }
+
+  private static WriteThrough drawWriteThrough(SimRng rng) {
+    return rng.oneIn(2)
+        ? WriteThrough.AUTO
+        : rng.oneIn(2) ? WriteThrough.ALWAYS : WriteThrough.NEVER;
   }
 
   /** A read policy, and one or two zones. */

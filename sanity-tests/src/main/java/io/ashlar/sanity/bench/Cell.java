@@ -13,6 +13,7 @@ enum Cell {
   SYNC_32("4 KiB O_DSYNC write, QD32", "IOPS"),
   SYNC_1("4 KiB write + fdatasync", "IOPS"),
   DSYNC_1("4 KiB O_DSYNC write, QD1", "IOPS"),
+  SYNC_BESIDE_WRITES("4 KiB write + fdatasync, beside 1,000 writes a second", "IOPS"),
   APPEND("4 KiB append + fsync on ext4", "IOPS"),
   APPEND_XFS("4 KiB append + fsync on XFS", "IOPS"),
   READ_BESIDE_SYNC("QD1 reads beside the volume's write + fdatasync", "IOPS"),
@@ -120,7 +121,7 @@ enum Cell {
           DISCARD ->
           subject.isVolume() && subject.replicas == 1;
       case AGED_SCAN, IDLE_SCAN, REBUILD -> subject.replicas == 1;
-      case LARGE_READ -> subject == Subject.RAW || subject.isVolume();
+      case LARGE_READ, SYNC_BESIDE_WRITES -> subject == Subject.RAW || subject.isVolume();
       case SYNC_32, DSYNC_1 -> subject != Subject.QEMU;
       default -> true;
     };
@@ -158,7 +159,8 @@ enum Cell {
 
   /** Whether one client commits, and waits for each commit. */
   boolean isSerialCommit() {
-    return EnumSet.of(SYNC_1, DSYNC_1, APPEND, APPEND_XFS, PGBENCH_1).contains(this);
+    return EnumSet.of(SYNC_1, SYNC_BESIDE_WRITES, DSYNC_1, APPEND, APPEND_XFS, PGBENCH_1)
+        .contains(this);
   }
 
   /** The cell that this one is a fraction of, on the same subject. */

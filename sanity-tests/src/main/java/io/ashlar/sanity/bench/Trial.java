@@ -21,6 +21,7 @@ interface Trial {
       case DSYNC_1 -> fio(testbed, subject, Workload.RANDOM_WRITE_1, List.of("--sync=dsync"));
       case APPEND -> append(testbed, testbed.fileOn(CsiVolume.EXT4, subject));
       case APPEND_XFS -> append(testbed, testbed.fileOn(CsiVolume.XFS, subject));
+      case SYNC_BESIDE_WRITES -> besideWrites(testbed, subject);
       case READ_BESIDE_SYNC -> besideCommits(testbed, subject);
       case LARGE_READ -> scan(testbed.sequential(subject), testbed.sizeBytes());
       case LARGE_WRITE -> fio(testbed, subject, Workload.SEQUENTIAL_WRITE, List.of());
@@ -141,6 +142,26 @@ interface Trial {
             "--time_based",
             "--runtime=1h"));
     Trial both = fio(testbed, subject, Workload.RANDOM_READ_1, options);
+    return seconds -> both.run(seconds).withoutCpu();
+  }
+
+  private static Trial besideWrites(Testbed testbed, Subject subject)
+      throws IOException, InterruptedException {
+    List<String> options = new ArrayList<>(flushEachWrite(subject));
+    options.addAll(List.of("--exitall", "--name=writes"));
+    options.addAll(testbed.target(subject).engine());
+    options.addAll(
+        List.of(
+            "--direct=1",
+            "--rw=randwrite",
+            "--bs=4k",
+            "--iodepth=64",
+            "--rate_iops=1000",
+            "--rate_process=poisson",
+            "--norandommap",
+            "--time_based",
+            "--runtime=1h"));
+    Trial both = fio(testbed, subject, Workload.RANDOM_WRITE_1, options);
     return seconds -> both.run(seconds).withoutCpu();
   }
 

@@ -107,6 +107,7 @@ final class ParameterTableTest extends VolumeScenario {
       case READ_POLICY -> List.of("any");
       case BYTES_PER_INODE -> List.of("4096");
       case MEMBER_GROUP -> List.of("members");
+      case WRITE_THROUGH -> List.of("true", "false");
       case READ_AHEAD -> List.of("128Ki");
       case NOCACHE, SPOT_INSTANCES, FENCED, POOL, THROTTLE -> List.of("true");
       case DESCRIPTION, ADMIN_SECRET_NAME, ADMIN_SECRET_NAMESPACE -> List.of("text");

@@ -386,6 +386,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     }
     view =
         view.toBuilder()
+            .setWriteThrough(volume.value().spec().writeThrough())
             .setAdvice(AdviceMapping.message(new CoordinatorAdvisor(nodes).advise(volume.value())))
             .build();
     return withReadRouting(view, volume.value());

@@ -113,7 +113,9 @@ public final class RecordCodec<T> {
 
   /** The lowest cluster feature level at which this record may be written. */
   public int requiredLevel(T record) {
-    int[] level = {FeatureLevel.MINIMUM};
+    int[] level = {
+      record instanceof VolumeRecord volume ? volume.spec().requiredLevel() : FeatureLevel.MINIMUM
+    };
     StoredField.walk(
         record,
         (field, value) -> {

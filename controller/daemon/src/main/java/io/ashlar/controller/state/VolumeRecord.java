@@ -576,6 +576,7 @@ public record VolumeRecord(
             || !next.failureMode().equals(spec.failureMode())
             || next.compression() != spec.compression()
             || !next.readPolicy().equals(spec.readPolicy())
+            || !next.writeThrough().equals(spec.writeThrough())
             || !IoLimits.of(next.settings()).equals(IoLimits.of(spec.settings()));
     return notify ? respecified(next) : respecified(next).withOperations(operations);
   }

@@ -17,6 +17,9 @@ final class ClientRequest {
   private int unfinished;
   private Status status = Status.OK;
 
+  /** Whether a part was acknowledged without being durable. */
+  boolean hasVolatilePart;
+
   ClientRequest(BlockRequest request, long session, long submittedAt) {
     this.request = request;
     this.session = session;

@@ -3,6 +3,8 @@ package io.ashlar.protocol.io;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.block.BlockRequest.Status;
+import io.ashlar.protocol.SharingNotice;
+import io.ashlar.protocol.SyncCoverage;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.peer.SlowReplicaDetector;
@@ -18,8 +20,8 @@ import java.util.Map;
 
 /**
  * Flushes with group commit: requests that arrive during one round of syncs share the next. A flush
- * succeeds only when every required member has synced (I11). A client's flush needs no round if
- * earlier syncs cover its writes (I23). Loop thread only.
+ * succeeds only when every required member has synced (I11). A client's flush needs no round if its
+ * writes were durable, or earlier syncs cover them (I23). Loop thread only.
  */
 public final class FlushPath {
   /** Receives the outcome. */
@@ -32,16 +34,15 @@ public final class FlushPath {
    */
   private record Waiter(Callback done, boolean clientVisible) {}
 
-  /** A client's flush, and the highest version that was acknowledged before it. */
-  private record Commit(Callback done, long version) {}
+  /**
+   * A client's flush, with the highest version acknowledged before it, and the highest volatile
+   * one.
+   */
+  private record Commit(Callback done, long version, long lastVolatile) {}
 
   private final CoordinatorContext context;
   private final WritePipeline writes;
   private final SyncedVersions synced;
-  private final CommitPattern pattern = new CommitPattern();
-
-  /** Null before the first. */
-  private EarlySync early;
 
   /** Those for which it is not known yet whether they need a round. */
   private final List<Commit> commits = new ArrayList<>();
@@ -65,7 +66,7 @@ public final class FlushPath {
   public FlushPath(CoordinatorContext context, WritePipeline writes) {
     this.context = context;
     this.writes = writes;
-    this.synced = new SyncedVersions(context, writes);
+    this.synced = writes.synced();
   }
 
   /** Makes everything acknowledged so far durable. */
@@ -75,8 +76,13 @@ public final class FlushPath {
 
   /** Like {@link #flush}, but only for writes, trims and zeroes. */
   void flushWrites(Callback done) {
-    pattern.flushed(writes.issuedWrites());
-    commits.add(new Commit(done, writes.lastAcknowledged()));
+    writes.durability().flushStarted();
+    Callback ended =
+        status -> {
+          writes.durability().flushEnded();
+          done.done(status);
+        };
+    commits.add(new Commit(ended, writes.lastAcknowledged(), writes.lastVolatile()));
   }
 
   /** Like {@link #flush}, but succeeds with fewer replicas than the failure mode requires. */
@@ -111,21 +117,24 @@ public final class FlushPath {
     }
     if (!current.isEmpty()) {
       send();
-    } else if (pattern.expectsFlush(writes.issuedWrites())) {
-      early = new EarlySync(context, synced, pattern::pause);
+    }
+    // A client that only uses FUA never flushes.
+    if (writes.lastDurable() > flushed
+        && isCovered(Math.min(writes.lastVolatile(), writes.lastDurable()))) {
+      noteFlushed(writes.lastDurable());
     }
   }
 
-  /** Completes those that are covered. The others wait for a sync under way, or get a round. */
+  /** Completes those that are covered. The others wait for the running round, or get one. */
   private void decideCommits() {
     List<Commit> undecided = List.copyOf(commits);
     commits.clear();
     for (Commit commit : undecided) {
-      if (isCovered(commit, false) && context.policy().mayAcknowledge() && knowsAllWrites()) {
+      if (isCovered(commit.lastVolatile) && context.policy().mayAcknowledge() && knowsAllWrites()) {
         check(context.sets().requiredMask() != 0, "acknowledging a flush without replicas");
         noteFlushed(commit.version);
         commit.done.done(Status.OK);
-      } else if (!current.isEmpty() || (!isCovered(commit, false) && isCovered(commit, true))) {
+      } else if (!current.isEmpty()) {
         commits.add(commit);
       } else {
         next.add(new Waiter(commit.done, true));
@@ -138,11 +147,10 @@ public final class FlushPath {
     return !context.record().membership().isMultiAttached() || context.policy().mayServeReads();
   }
 
-  private boolean isCovered(Commit commit, boolean orSoon) {
+  private boolean isCovered(long version) {
     long covered = 0;
     for (MemberLink member : context.members().all()) {
-      if (synced.covers(member, commit.version)
-          || (orSoon && early != null && early.mayCover(member, commit.version))) {
+      if (synced.covers(member, version)) {
         covered |= member.bit();
       }
     }
@@ -163,14 +171,16 @@ public final class FlushPath {
   }
 
   private void sendTo(MemberLink member, long forRound) {
-    SyncedVersions.Sent sent = synced.sending(member);
+    long streamed = writes.isStreaming(member) ? writes.lastVersion() : writes.watermark();
+    SyncedVersions.Sent sent = synced.sending(member, writes.watermark(), streamed);
     member.send(
         new Sync(context.members().nextRequest(), context.epoch(), writes.watermark()),
         new ResponseHandler() {
           @Override
           public void onResponse(Message response, long now) {
             if (response instanceof Done done && done.outcome() == Outcome.OK) {
-              synced.confirmed(sent, done);
+              writes.confirm(
+                  sent, SharingNotice.withoutWait(done.detail()) == SyncCoverage.EARLIER_WRITES);
               if (forRound == round) {
                 syncedMask |= member.bit();
                 context

@@ -435,6 +435,7 @@ public final class RequestDispatcher {
     if (op.isRange()) {
       trims.completed(op);
     }
+    op.client.hasVolatilePart |= !op.durable;
     partDone(op.client, status);
   }
 
@@ -442,7 +443,7 @@ public final class RequestDispatcher {
     if (!client.partDone(status)) {
       return;
     }
-    if (client.status() == Status.OK && client.request.fua()) {
+    if (client.status() == Status.OK && client.request.fua() && client.hasVolatilePart) {
       flushes.flushWrites(synced -> complete(client, synced, null));
     } else {
       complete(client, client.status(), null);

@@ -38,6 +38,10 @@ public final class WriteOp {
   private long version;
   private boolean issued;
   private boolean acknowledged;
+
+  /** Whether every member that was sent it syncs before it responds. */
+  boolean durable;
+
   long appliedMask;
 
   /** Set when it is issued. */
@@ -141,7 +145,7 @@ public final class WriteOp {
   }
 
   /** Builds the message for one member, with its own reference to the payload. */
-  Message frame(long request, int epoch, long watermark) {
+  Message frame(long request, int epoch, long watermark, WriteMode mode) {
     if (isRange()) {
       return new WriteRange(request, epoch, watermark, firstBlock, blocks, version);
     }
@@ -153,7 +157,7 @@ public final class WriteOp {
       versions[i] = version + i;
     }
     BlockRun run = new BlockRun(firstBlock, kinds, versions, crcs, seals, data.retain());
-    return new Write(request, epoch, watermark, WriteMode.IF_NEWER, run);
+    return new Write(request, epoch, watermark, mode, run);
   }
 
   void release() {

@@ -4,11 +4,14 @@ import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.model.Version;
+import io.ashlar.protocol.SyncCoverage;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
+import io.ashlar.protocol.peer.SlowReplicaDetector;
 import io.ashlar.protocol.state.CoordinatorContext;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Done;
+import io.ashlar.wire.Message.WriteMode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,6 +57,8 @@ public final class WritePipeline {
   private final IoFailureLog failures;
   private final Finished finished;
   private final StreamListener streamListener;
+  private final DurabilityPolicy durability;
+  private final SyncedVersions synced;
 
   private final Deque<WriteOp> queued = new ArrayDeque<>();
   private final BlockLocks locks = new BlockLocks();
@@ -69,7 +74,9 @@ public final class WritePipeline {
   private final EpochSequence attempts = new EpochSequence();
   private long lastVersion;
   private long watermark;
-  private long lastAcknowledged;
+
+  private long lastVolatile;
+  private long lastDurable;
   private long issuedWrites;
   private long inFlightVersions;
 
@@ -91,6 +98,8 @@ public final class WritePipeline {
     this.failures = failures;
     this.finished = finished;
     this.streamListener = streamListener;
+    this.durability = new DurabilityPolicy(context);
+    this.synced = new SyncedVersions(context);
     Arrays.fill(streamConnection, -1);
   }
 
@@ -106,11 +115,25 @@ public final class WritePipeline {
 
   /** The highest version acknowledged to the client. */
   long lastAcknowledged() {
-    return lastAcknowledged;
+    return Math.max(lastVolatile, lastDurable);
   }
 
-  long issuedWrites() {
-    return issuedWrites;
+  /** The highest version that was acknowledged without being durable. */
+  long lastVolatile() {
+    return lastVolatile;
+  }
+
+  /** The highest version that was acknowledged as durable. */
+  long lastDurable() {
+    return lastDurable;
+  }
+
+  DurabilityPolicy durability() {
+    return durability;
+  }
+
+  SyncedVersions synced() {
+    return synced;
   }
 
   /** The version at which a new resync target enters the stream. */
@@ -274,6 +297,7 @@ public final class WritePipeline {
     long first = sequence.take(context.epoch(), op.versions());
     check(first > lastVersion, "a version is issued twice");
     op.issue(first, codec.encoder(), context.now());
+    op.durable = durability.isDurable(op, !inFlight.isEmpty());
     issuedWrites++;
     lastVersion = op.lastVersion();
     listener.issued(op.firstBlock, op.blocks);
@@ -322,12 +346,16 @@ public final class WritePipeline {
 
   private void send(WriteOp op, MemberLink member) {
     member.credit().spend(op.creditBlocks());
-    Message frame = op.frame(context.members().nextRequest(), context.epoch(), watermark);
+    op.durable &= member.writesDurably();
+    WriteMode mode = op.durable ? WriteMode.DURABLE : WriteMode.IF_NEWER;
+    SyncedVersions.Sent sync =
+        op.durable ? synced.sending(member, watermark, op.lastVersion()) : null;
+    Message frame = op.frame(context.members().nextRequest(), context.epoch(), watermark, mode);
     ResponseHandler handler =
         new ResponseHandler() {
           @Override
           public void onResponse(Message response, long now) {
-            onWriteResponse(op, member, response, now);
+            onWriteResponse(op, member, sync, response, now);
           }
 
           @Override
@@ -341,7 +369,11 @@ public final class WritePipeline {
     }
   }
 
-  private void onWriteResponse(WriteOp op, MemberLink member, Message response, long now) {
+  /**
+   * @param sync null unless this member was sent a durable write
+   */
+  private void onWriteResponse(
+      WriteOp op, MemberLink member, SyncedVersions.Sent sync, Message response, long now) {
     if (!(response instanceof Done done)) {
       streamConnection[member.slot()] = -1;
       context.sets().targetFailed(member, "a live write was fenced");
@@ -352,10 +384,13 @@ public final class WritePipeline {
       case OK -> {
         op.appliedMask |= member.bit();
         member.health().applied(op.lastVersion());
+        if (sync != null) {
+          confirm(sync, (done.detail() & SyncCoverage.EARLIER_THAN_WRITE) != 0);
+        }
         if (!op.acknowledged()) {
-          context
-              .monitor()
-              .recordResponse(member, member.latency().writes(), op.fanOut(), applied(op));
+          SlowReplicaDetector.LatencyWindow window =
+              op.durable ? member.latency().flushes() : member.latency().writes();
+          context.monitor().recordResponse(member, window, op.fanOut(), applied(op));
         }
         advance(op);
       }
@@ -368,6 +403,13 @@ public final class WritePipeline {
         }
       }
     }
+  }
+
+  /**
+   * @param claimsStream whether the member says that its sync waited for the earlier writes
+   */
+  void confirm(SyncedVersions.Sent sync, boolean claimsStream) {
+    synced.confirmed(sync, claimsStream && appliedBy(sync.member().bit(), sync.streamed() + 1));
   }
 
   private void advance(WriteOp op) {
@@ -396,7 +438,11 @@ public final class WritePipeline {
     if (context.policy().mayAcknowledge() && !context.policy().holdsAcks()) {
       requireSafe(op);
       op.acknowledge();
-      lastAcknowledged = Math.max(lastAcknowledged, op.lastVersion());
+      if (op.durable) {
+        lastDurable = Math.max(lastDurable, op.lastVersion());
+      } else {
+        lastVolatile = Math.max(lastVolatile, op.lastVersion());
+      }
       locks.release(op);
       List<Runnable> parked = List.copyOf(op.parkedReads);
       op.parkedReads.clear();
@@ -463,7 +509,10 @@ public final class WritePipeline {
   /** Whether all members in the mask have applied every write below this version. */
   public boolean appliedBy(long mask, long belowVersion) {
     for (WriteOp op : inFlight) {
-      if (op.version() < belowVersion && (op.appliedMask & mask) != mask) {
+      if (op.version() >= belowVersion) {
+        break;
+      }
+      if ((op.appliedMask & mask) != mask) {
         return false;
       }
     }

@@ -33,6 +33,7 @@ import io.ashlar.wire.Message.Seal;
 import io.ashlar.wire.Probe;
 import io.ashlar.wire.Reserve;
 import io.ashlar.wire.Sweep;
+import io.ashlar.wire.SyncProbe;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -217,6 +218,7 @@ public final class ReplicaMachine {
     switch (message) {
       case Seal seal -> epochs.seal(seal, now, session::send);
       case Probe probe -> session.done(probe.request(), Message.Outcome.OK, status.stalledNanos());
+      case SyncProbe probe -> blockIo.reportSyncCost(session, probe);
       case FlushNotice notice -> noticed(session, notice);
       case Sweep.Request request -> {
         if (epochs.admit(session, request, request.epoch())) {
@@ -277,7 +279,7 @@ public final class ReplicaMachine {
         lease.clear();
         marker.release(session, release);
       }
-      case Message.Write write -> blockIo.write(session, write);
+      case Message.Write write -> blockIo.write(session, write, status.isTrusted());
       case Message.WriteRange range -> blockIo.writeRange(session, range);
       case Message.Read read -> blockIo.read(session, read);
       case Message.KeepSnapshots keep ->

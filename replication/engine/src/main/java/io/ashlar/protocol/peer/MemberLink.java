@@ -30,6 +30,7 @@ public final class MemberLink {
   private final DiskProgress disks = new DiskProgress();
   private final SpaceCredit credit = new SpaceCredit(lease);
   private final SlowReplicaDetector latency = new SlowReplicaDetector();
+  private final SyncCost syncCost = new SyncCost();
   final Absence absence = new Absence();
   final FlushNotices flushNotices = new FlushNotices();
   private Member member;
@@ -38,6 +39,7 @@ public final class MemberLink {
   private long connection;
   private boolean connecting;
   private boolean welcomed;
+  private boolean writesDurably;
   private int handshakes;
   private long openedAt;
   private long connectNotBefore;
@@ -108,6 +110,15 @@ public final class MemberLink {
     return latency;
   }
 
+  /** Whether it accepts durable writes. A daemon of the previous release does not. */
+  public boolean writesDurably() {
+    return welcomed && writesDurably;
+  }
+
+  public SyncCost syncCost() {
+    return syncCost;
+  }
+
   public LinkTiming timing(long now) {
     return new LinkTiming(
         member,
@@ -150,6 +161,8 @@ public final class MemberLink {
     refusal = null;
     refusedAt = Long.MIN_VALUE;
     promise = welcome.promise();
+    writesDurably = (welcome.features() & Welcome.DURABLE_WRITES) != 0;
+    syncCost.forget();
     lastResponseAt = now;
     health.welcomed(welcome);
     credit.reset();

@@ -263,6 +263,15 @@ public final class Members {
     }
   }
 
+  /** Keeps each member's {@link SyncCost} recent. */
+  public void measureSyncs(long now) {
+    for (MemberLink member : all) {
+      if (member.writesDurably()) {
+        member.syncCost().probeIfDue(member, requestIds, now);
+      }
+    }
+  }
+
   /** Renews leases that are due: the heartbeat. */
   public void renew(int epoch, long watermark, boolean attemptOpen, long now) {
     for (MemberLink member : all()) {

@@ -10,6 +10,7 @@ import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.SharingNotice;
 import io.ashlar.protocol.SyncCoverage;
 import io.ashlar.protocol.Timing;
+import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.UnderWay;
@@ -21,6 +22,7 @@ import io.ashlar.wire.Message.Sync;
 import io.ashlar.wire.Message.Write;
 import io.ashlar.wire.Message.WriteMode;
 import io.ashlar.wire.Message.WriteRange;
+import io.ashlar.wire.SyncProbe;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -149,7 +151,7 @@ public final class BlockIo {
     };
   }
 
-  public void write(ReplicaSession session, Write write) {
+  public void write(ReplicaSession session, Write write, boolean trusted) {
     noteWatermark(write.watermark());
     BlockRun run = write.run();
     boolean repair = write.mode() == WriteMode.REPAIR;
@@ -169,10 +171,13 @@ public final class BlockIo {
     }
     boolean late = isLate(lowestVersion(run)) || write.mode() == WriteMode.EXACT;
     noteReceived(highestVersion(run));
+    Runnable endApply = applyStarted(run.count());
     ReplicaStore.Callback callback =
-        applying(session, write.request(), late, applyStarted(run.count()));
+        write.mode() == WriteMode.DURABLE
+            ? applyingDurably(session, write.request(), late, trusted, endApply)
+            : applying(session, write.request(), late, endApply);
     switch (write.mode()) {
-      case IF_NEWER -> store.applyIfNewer(run, true, callback);
+      case IF_NEWER, DURABLE -> store.applyIfNewer(run, true, callback);
       case EXACT -> {
         store.unreserve(dataBlocks);
         store.replace(run, Long.MAX_VALUE, callback);
@@ -226,14 +231,54 @@ public final class BlockIo {
     long startedAt = queueTimer.start();
     ReplicaStore.Callback callback =
         result -> {
-          if (result == Result.OK && store.isBusyWithOthers()) {
-            session.done(request, Outcome.OK, queueTimer.withWait(SharingNotice.SHARED, startedAt));
-          } else {
-            respond(session, request, result);
-          }
+          respondToWrite(session, request, result, 0, startedAt);
           endApply.run();
         };
     return late ? result -> confirmIfOk(result, callback) : callback;
+  }
+
+  /**
+   * The same for a write that is also a SYNC: it syncs every disk with changes of this replica
+   * (I45).
+   */
+  private ReplicaStore.Callback applyingDurably(
+      ReplicaSession session, long request, boolean late, boolean trusted, Runnable endApply) {
+    long startedAt = queueTimer.start();
+    boolean coversEarlier = applyingBlocks <= AWAITED_BLOCKS_MAX;
+    long detail = coversEarlier ? SyncCoverage.EARLIER_THAN_WRITE : 0;
+    ReplicaStore.Callback respond =
+        result -> respondToWrite(session, request, result, detail, startedAt);
+    FanIn applied =
+        new FanIn(
+            coversEarlier ? 2 : 1,
+            result -> {
+              if (result == Result.OK) {
+                syncStore(trusted, respond);
+              } else {
+                respond.done(result);
+              }
+            });
+    if (coversEarlier) {
+      afterEarlier(() -> applied.done(Result.OK));
+    }
+    ReplicaStore.Callback callback =
+        result -> {
+          applied.done(result);
+          endApply.run();
+        };
+    return late ? result -> confirmIfOk(result, callback) : callback;
+  }
+
+  private void respondToWrite(
+      ReplicaSession session, long request, Result result, long detail, long startedAt) {
+    if (result != Result.OK) {
+      respond(session, request, result);
+    } else if (store.isBusyWithOthers()) {
+      session.done(
+          request, Outcome.OK, queueTimer.withWait(detail | SharingNotice.SHARED, startedAt));
+    } else {
+      session.done(request, Outcome.OK, detail);
+    }
   }
 
   private void confirmIfOk(Result result, ReplicaStore.Callback callback) {
@@ -307,6 +352,10 @@ public final class BlockIo {
     } else {
       afterEarlier(() -> syncFor(session, sync, trusted, SyncCoverage.EARLIER_WRITES, startedAt));
     }
+  }
+
+  public void reportSyncCost(ReplicaSession session, SyncProbe probe) {
+    session.done(probe.request(), Outcome.OK, store.durableWriteNanos());
   }
 
   private void syncFor(

@@ -67,7 +67,7 @@ public final class SessionTable {
             status.complete(),
             status.attempt(),
             store.highestVersion(),
-            0));
+            Welcome.DURABLE_WRITES));
     return Optional.of(session);
   }
 

@@ -42,8 +42,10 @@ public final class WriteBackDisk implements Disk {
   /** The delay before a flush, unless one is running. */
   private static final long DUE_NANOS = 2_000_000;
 
-  /** If the last sync followed at most this many writes, the next one is issued speculatively. */
-  private static final int WRITES_PER_SYNC_MAX = 4;
+  /**
+   * With two runs in flight a commit need not wait for its neighbour's; more would not coalesce.
+   */
+  private static final int EARLY_RUNS_MAX = 2;
 
   /** A callback that waits until all earlier buffered writes are on disk. */
   private record Waiting(long upTo, Callback next) {}
@@ -62,6 +64,9 @@ public final class WriteBackDisk implements Disk {
   /** Runs in flight. */
   private int flushing;
 
+  /** Those among them that a sync must follow. */
+  private int flushingVolatile;
+
   /** Completed disk writes. Starts at 1, because earlier processes' writes may be unsynced. */
   private long completed = 1;
 
@@ -75,9 +80,6 @@ public final class WriteBackDisk implements Disk {
 
   private List<Callback> awaitNext = new ArrayList<>();
 
-  private int sinceSync;
-  private int beforeSync;
-  private boolean syncExpected;
   private boolean timed;
   private int failure;
   private boolean closed;
@@ -189,7 +191,7 @@ public final class WriteBackDisk implements Disk {
     buffered.put(offsetBytes, one);
     unsubmitted.add(one);
     unsubmittedBytes += one.lengthBytes;
-    sinceSync++;
+
     return true;
   }
 
@@ -246,11 +248,10 @@ public final class WriteBackDisk implements Disk {
 
   @Override
   public void sync(Callback done) {
-    beforeSync = sinceSync;
-    sinceSync = 0;
     if (buffer.isEmpty() && failure == 0) {
       syncDisk(done);
     } else {
+      flush(true);
       afterFlush(errno -> {
         if (errno == 0) {
           syncDisk(done);
@@ -259,6 +260,18 @@ public final class WriteBackDisk implements Disk {
         }
       });
     }
+  }
+
+  @Override
+  public void expectSync() {
+    if (flushing < EARLY_RUNS_MAX && isClean()) {
+      flush(true);
+    }
+  }
+
+  /** Whether a durable write would leave nothing to sync. */
+  private boolean isClean() {
+    return synced == completed && flushingVolatile == 0;
   }
 
   /** Skips a redundant sync, or joins a running one that covers all writes. */
@@ -316,15 +329,12 @@ public final class WriteBackDisk implements Disk {
       return;
     }
     waiting.add(new Waiting(buffer.next(), next));
-    flush();
+    flush(false);
   }
 
   private void scheduleFlush() {
     if (unsubmittedBytes >= DUE_BYTES) {
-      flush();
-    } else if (sinceSync == beforeSync && sinceSync <= WRITES_PER_SYNC_MAX) {
-      syncExpected = true;
-      timers.after(0, this::flush);
+      flush(false);
     } else {
       flushSoon();
     }
@@ -339,13 +349,16 @@ public final class WriteBackDisk implements Disk {
           () -> {
             timed = false;
             if (flushing == 0) {
-              flush();
+              flush(false);
             }
           });
     }
   }
 
-  private void flush() {
+  /**
+   * @param forSync a single run on a clean disk is then written durably, which saves the sync
+   */
+  private void flush(boolean forSync) {
     while (!unsubmitted.isEmpty() && !closed && failure == 0) {
       List<Entry> run = new ArrayList<>(List.of(unsubmitted.poll()));
       while (!unsubmitted.isEmpty() && run.getLast().isFollowedBy(unsubmitted.peek())) {
@@ -353,10 +366,17 @@ public final class WriteBackDisk implements Disk {
       }
       long offsetBytes = run.getFirst().offsetBytes;
       flushing++;
-      if (syncExpected && unsubmitted.isEmpty() && synced == completed) {
+      if (forSync && unsubmitted.isEmpty() && isClean()) {
         disk.writeSynced(offsetBytes, buffer.bytes(run), errno -> writtenSynced(run, errno));
       } else {
-        disk.write(offsetBytes, buffer.bytes(run), errno -> written(run, errno));
+        flushingVolatile++;
+        disk.write(
+            offsetBytes,
+            buffer.bytes(run),
+            errno -> {
+              flushingVolatile--;
+              written(run, errno);
+            });
       }
     }
     unsubmittedBytes = 0;
@@ -387,12 +407,6 @@ public final class WriteBackDisk implements Disk {
         && !waiting.isEmpty()
         && (failure != 0 || buffer.oldest() >= waiting.peek().upTo())) {
       waiting.poll().next().done(failure);
-    }
-    if (syncExpected && buffer.isEmpty() && !closed && failure == 0) {
-      syncExpected = false;
-      if (synced != completed) {
-        syncDisk(ignored -> {});
-      }
     }
   }
 

@@ -40,6 +40,7 @@ import io.ashlar.store.replica.TailScan;
 import io.ashlar.store.schedule.IoClass;
 import io.ashlar.store.schedule.IoOwner;
 import io.ashlar.store.segment.Segments;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,11 @@ public final class LogReplica implements ReplicaStore {
   private int reservedBlocks;
   private long syncedChanges;
   private long witnessedChanges;
+
+  /** The latest sync that is in progress, or null. */
+  private RunningSync running;
+
+  private record RunningSync(long changes, List<Callback> waiters) {}
 
   LogReplica(LogStore owner, LogIo io, ReplicaContent content, ReplicaMeta meta) {
     this.owner = owner;
@@ -283,7 +289,7 @@ public final class LogReplica implements ReplicaStore {
     content.expireTombstones(upToVersion);
   }
 
-  /** Leaves the disk alone if a completed sync covers all changes of this replica (I35). */
+  /** Leaves the disk alone if another sync covers all changes of this replica (I35). */
   @Override
   public void sync(Callback done) {
     long changes = state.changes();
@@ -291,11 +297,20 @@ public final class LogReplica implements ReplicaStore {
       io.completeLater(done);
       return;
     }
+    if (running != null && running.changes == changes) {
+      running.waiters.add(done);
+      return;
+    }
+    RunningSync mine = new RunningSync(changes, new ArrayList<>(List.of(done)));
+    running = mine;
     io.sync(result -> {
       if (result == Result.OK) {
         syncedChanges = changes;
       }
-      done.done(result);
+      if (running != null && running.changes == changes) {
+        running = null;
+      }
+      mine.waiters.forEach(waiter -> waiter.done(result));
     });
   }
 
@@ -363,6 +378,11 @@ public final class LogReplica implements ReplicaStore {
   @Override
   public boolean isBusyWithOthers() {
     return io.isBusyWithOthers();
+  }
+
+  @Override
+  public long durableWriteNanos() {
+    return owner.scheduler().device().durableWriteNanos();
   }
 
   @Override

@@ -33,6 +33,8 @@ public final class GroupCommit {
     waiting.add(done);
     if (running == null) {
       start();
+    } else {
+      disk.expectSync();
     }
   }
 

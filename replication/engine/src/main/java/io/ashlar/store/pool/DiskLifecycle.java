@@ -1,6 +1,7 @@
 package io.ashlar.store.pool;
 
 import io.ashlar.model.Spread;
+import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.engine.LogStore;

@@ -9,6 +9,7 @@ import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Spread;
 import io.ashlar.model.VolumeId;
 import io.ashlar.store.BalancePlan;
+import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.StoreEngine;

@@ -3,6 +3,7 @@ package io.ashlar.store.pool;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaMeta.Incomplete;
 import io.ashlar.model.Spread;
+import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.engine.LogReplica;

@@ -8,6 +8,7 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.ChangedExtents;
 import io.ashlar.model.ExtentLayers;
 import io.ashlar.model.Version;
+import io.ashlar.store.FanIn;
 import io.ashlar.store.Layers;
 import io.ashlar.store.ReplicaStore.ExtentVersions;
 import io.ashlar.store.ReplicaStore.ExtentsCallback;

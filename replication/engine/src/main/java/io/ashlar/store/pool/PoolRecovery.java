@@ -7,6 +7,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.Spread;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.engine.LogReplica;

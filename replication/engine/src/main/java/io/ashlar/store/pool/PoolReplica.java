@@ -13,6 +13,7 @@ import io.ashlar.model.ExtentLayers;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Spread;
+import io.ashlar.store.FanIn;
 import io.ashlar.store.RangeUsage;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Callback;
@@ -610,6 +611,11 @@ public final class PoolReplica implements ReplicaStore {
       }
     }
     return false;
+  }
+
+  @Override
+  public long durableWriteNanos() {
+    return parts.all().stream().mapToLong(LogReplica::durableWriteNanos).max().orElse(0);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.ashlar.env.Roster.Known;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Spread;
 import io.ashlar.model.VolumeId;
+import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.engine.LogReplica;

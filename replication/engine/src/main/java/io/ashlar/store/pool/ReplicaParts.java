@@ -1,5 +1,6 @@
 package io.ashlar.store.pool;
 
+import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.engine.LogReplica;

@@ -8,6 +8,7 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Spread;
+import io.ashlar.store.FanIn;
 import io.ashlar.store.ReadAgain;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ExtentVersions;

@@ -8,6 +8,7 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.budget.BulkPlan;
 import io.ashlar.model.DiskOrder;
 import io.ashlar.model.Version;
+import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.engine.LogReplica;

@@ -60,6 +60,11 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public void expectSync() {
+    disk.expectSync();
+  }
+
+  @Override
   public long threadTransfers() {
     return disk.threadTransfers();
   }

@@ -43,6 +43,7 @@ public final class MonitoredDisk extends ForwardingDisk {
   private final Timers timers;
   private final ArrayDeque<Cohort> cohorts = new ArrayDeque<>();
   private final RequestCost cost = new RequestCost();
+  private final RecentMinimum durableWrites = new RecentMinimum();
   private Clock costClock = () -> 0;
   private long now;
   private long completedAt;
@@ -108,6 +109,11 @@ public final class MonitoredDisk extends ForwardingDisk {
   /** The moving average of its latency for writes or for syncs, whichever is higher. */
   public long latencyNanos() {
     return Math.max(writeNanos, syncNanos);
+  }
+
+  /** How long a durable write takes without load; 0 until one has completed. */
+  public long durableWriteNanos() {
+    return durableWrites.nanos();
   }
 
   private Disk.Callback averaged(boolean sync, Disk.Callback done) {
@@ -185,7 +191,13 @@ public final class MonitoredDisk extends ForwardingDisk {
   @Override
   public void writeSynced(long offsetBytes, ByteBuffer from, Disk.Callback done) {
     syncs++;
-    super.writeSynced(offsetBytes, from, observed(averaged(true, done)));
+    long startedAt = nanos();
+    Disk.Callback measured =
+        errno -> {
+          durableWrites.add(nanos() - startedAt);
+          done.done(errno);
+        };
+    super.writeSynced(offsetBytes, from, observed(averaged(true, measured)));
   }
 
   @Override

@@ -179,6 +179,26 @@ final class ReplicaMachineTest {
     assertThat(((Message.Done) sent.getLast()).detail()).isEqualTo(SyncCoverage.EARLIER_WRITES);
   }
 
+  /** The earlier write may be on another disk, and complete later. */
+  @Test
+  void aDurableWriteSyncsAfterTheEarlierWritesAndRespondsOnce() {
+    run();
+    slow = true;
+    for (Message.WriteMode mode : List.of(Message.WriteMode.IF_NEWER, Message.WriteMode.DURABLE)) {
+      BlockRun block = Runs.unmapped(applies.size(), 1);
+      block.versions()[0] = Version.of(1, 1 + applies.size());
+      receive(new Message.Write(5 + applies.size(), 1, 0, mode, block));
+    }
+    applies.removeLast().done(Result.OK);
+    assertThat(syncs).isEmpty();
+    applies.remove().done(Result.OK);
+    assertThat(sent).noneMatch(it -> it.request() == 6);
+    syncs.remove().done(Result.OK);
+    assertThat(sent)
+        .filteredOn(it -> it.request() == 6)
+        .containsExactly(new Done(6, Message.Outcome.OK, 0, SyncCoverage.EARLIER_THAN_WRITE));
+  }
+
   @Test
   void aSyncNeitherWaitsForATrimNorClaimsIt() {
     run();

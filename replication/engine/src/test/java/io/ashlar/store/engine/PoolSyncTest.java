@@ -65,6 +65,20 @@ final class PoolSyncTest {
   }
 
   @Test
+  void aSyncJoinsOnlyOneThatCoversItsWrites() {
+    long before = syncs();
+    var _ = slowSync();
+    on.sync(replica);
+    assertThat(syncs() - before).isOne();
+    StoreFixture.Waiter running = on.new Waiter();
+    on.write(replica, 0, 101);
+    replica.sync(running);
+    on.write(replica, 0, 102);
+    on.sync(replica);
+    assertThat(syncs() - before).isEqualTo(3);
+  }
+
+  @Test
   void aFlushDoesNotOvertakeTheSyncThatCoversIt() {
     StoreFixture.Waiter running = slowSync();
     on.sync(replica);

@@ -118,7 +118,7 @@ public final class Completion {
       case FLAG -> Stream.of("true", "false");
       case COUNT -> Stream.of("0", "1", "2", "3", "4", "5");
       case MODE -> Stream.of("soft", "hard", "alwayson");
-      case CODEC, SECTOR, SQUASH, READ_POLICY, CLONE_MODE ->
+      case AUTO_FLAG, CODEC, SECTOR, SQUASH, READ_POLICY, CLONE_MODE ->
           Stream.of(parameter.type().expected().split(", | or "));
       default -> Stream.empty();
     };

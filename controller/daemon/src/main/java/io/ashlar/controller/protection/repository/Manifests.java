@@ -31,6 +31,7 @@ public final class Manifests {
           VolumeParameter.BANDWIDTH_WRITE_LIMIT,
           VolumeParameter.READ_POLICY,
           VolumeParameter.READ_AHEAD,
+          VolumeParameter.WRITE_THROUGH,
           VolumeParameter.NFS_SQUASH);
 
   private Manifests() {}

@@ -1,10 +1,9 @@
-package io.ashlar.store.pool;
+package io.ashlar.store;
 
-import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 
 /** A fan-in that completes with the worst result of several operations. Loop thread only. */
-final class FanIn implements ReplicaStore.Callback {
+public final class FanIn implements ReplicaStore.Callback {
   private final ReplicaStore.Callback done;
   private Result worst = Result.OK;
   private int outstanding;
@@ -12,13 +11,13 @@ final class FanIn implements ReplicaStore.Callback {
   /**
    * @param count the number of results to wait for
    */
-  FanIn(int count, ReplicaStore.Callback done) {
+  public FanIn(int count, ReplicaStore.Callback done) {
     this.outstanding = count;
     this.done = done;
   }
 
   /** Expects one more result. Must precede the last completion. */
-  void expectOneMore() {
+  public void expectOneMore() {
     outstanding++;
   }
 

@@ -2,19 +2,21 @@ package io.ashlar.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.block.BlockRequest.Kind;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
 import io.ashlar.wire.Message.Sync;
 import io.ashlar.wire.Message.Write;
+import io.ashlar.wire.Message.WriteMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** When a commit takes one round trip, and when it must not (I23). */
-final class EarlySyncTest {
+final class DurableWriteTest {
   private final ScriptedCluster cluster = ScriptedCluster.serving(2);
   private final ScriptedMember remote = cluster.member(2);
 
@@ -64,77 +66,103 @@ final class EarlySyncTest {
     assertThat(flush()).isOne();
   }
 
+  private long durableWrites() {
+    return remote.heard(Write.class).stream().filter(it -> it.mode() == WriteMode.DURABLE).count();
+  }
+
   @Test
-  void aJournalGetsOneEarlySyncForEachFlush() {
+  void onlyTheLastWriteOfAJournalsCommitIsDurable() {
     learn(2, 1);
-    int before = syncs();
+    long before = durableWrites();
     write(1);
-    assertThat(syncs()).as("more writes are expected").isEqualTo(before);
-    write(1);
-    assertThat(flush()).isZero();
+    assertThat(durableWrites()).as("more writes are expected").isEqualTo(before);
     write(1);
     assertThat(flush()).isZero();
-    assertThat(syncs()).isEqualTo(before + 2);
+    write(1);
+    assertThat(flush()).isZero();
+    assertThat(durableWrites()).isEqualTo(before + 2);
   }
 
   @Test
-  void bulkWritesGetAtMostOneEarlySync() {
+  void bulkWritesAfterCommitsAreVolatile() {
     learn(1);
-    int before = syncs();
+    long before = durableWrites();
     write(100);
-    assertThat(syncs()).isEqualTo(before + 1);
-    assertThat(flush()).as("the early sync covers only the first write").isOne();
+    assertThat(durableWrites()).isEqualTo(before + 1);
+    assertThat(flush()).isOne();
   }
 
   @Test
-  void aFlushWaitsForTheEarlySyncOfEveryMember() {
-    learn(1);
-    remote.keepBack(Sync.class);
-    write(1);
+  void aFuaWriteWaitsForEveryMemberAndSendsNoSync() {
     int before = syncs();
-    CompletableFuture<Status> flush = cluster.flush();
+    remote.keepBack(Write.class);
+    CompletableFuture<Status> write = cluster.withFua(Kind.WRITE, 0);
     cluster.pass(100);
-    assertThat(flush).isNotDone();
+    assertThat(write).isNotDone();
     remote.answerKeptBack();
-    assertThat(flush).isCompletedWithValue(Status.OK);
+    assertThat(write).isCompletedWithValue(Status.OK);
+    assertThat(durableWrites()).isOne();
     assertThat(syncs()).isEqualTo(before);
+    assertThat(cluster.machine().flushedVersion()).isEqualTo(remote.highest);
   }
 
   @Test
-  void anEarlySyncDoesNotCoverAWriteThatFollowedIt() {
-    learn(1);
+  void aFuaTrimIsSynced() {
+    var _ = flush();
+    int before = syncs();
+    assertThat(cluster.withFua(Kind.TRIM, 0)).isCompletedWithValue(Status.OK);
+    assertThat(syncs()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void aDurableWriteCoversEarlierWritesOnlyWhereTheMemberSaysSo() {
+    remote.coversEarlier = false;
+    remote.keepBack(Write.class);
+    CompletableFuture<Status> earlier = cluster.write(0);
+    CompletableFuture<Status> durable = cluster.withFua(Kind.WRITE, 1);
+    remote.answerKeptBack();
+    assertThat(List.of(earlier, durable)).allMatch(CompletableFuture::isDone);
+    assertThat(cluster.machine().flushedVersion()).isLessThan(remote.highest);
+    assertThat(flush()).isOne();
+  }
+
+  @Test
+  void aDurableWriteDoesNotCoverAWriteThatFollowedIt() {
+    List<ScriptedMember> both = List.of(cluster.member(1), remote);
+    both.forEach(member ->
+        member.keepBack(it -> it instanceof Write write && write.mode() == WriteMode.DURABLE));
+    CompletableFuture<Status> durable = cluster.withFua(Kind.WRITE, 7);
+    write(1);
+    both.forEach(ScriptedMember::answerKeptBack);
+    assertThat(durable).isCompletedWithValue(Status.OK);
+    assertThat(flush()).isOne();
+  }
+
+  @Test
+  void aSyncDoesNotCoverAWriteThatFollowedIt() {
     List<ScriptedMember> both = List.of(cluster.member(1), remote);
     both.forEach(member -> member.keepBack(Sync.class));
-    write(2);
+    CompletableFuture<Status> first = cluster.flush();
+    write(1);
     both.forEach(member -> member.keepBack(_ -> false));
     both.forEach(ScriptedMember::answerKeptBack);
-
+    assertThat(first).isDone();
     assertThat(flush()).isOne();
   }
 
   @Test
-  void anEarlySyncOfAReleasedReplicaCountsForNothing() {
-    learn(1);
-    remote.syncCoverage = SyncCoverage.ACKNOWLEDGED_WRITES;
-    write(1);
-    assertThat(flush()).isOne();
-    int before = syncs();
-    learn(1);
-    assertThat(syncs()).as("no more are wasted").isEqualTo(before + 4);
-  }
-
-  @Test
-  void aFlushIsRepeatedWhenTheEarlySyncIsLostWithItsConnection() {
-    learn(1);
+  void aFuaWriteIsSyncedIfAMemberReturnsWithThePreviousRelease() {
+    var _ = flush();
+    remote.keepBack(Write.class);
+    CompletableFuture<Status> write = cluster.withFua(Kind.WRITE, 0);
+    remote.features = 0;
     remote.keepBack(Sync.class);
-    write(1);
-    CompletableFuture<Status> flush = cluster.flush();
-    remote.keepBack(_ -> false);
-    int before = syncs();
     remote.loseLink();
     cluster.pass(500);
-    assertThat(flush).isCompletedWithValue(Status.OK);
-    assertThat(syncs()).isEqualTo(before + 1);
+    assertThat(remote.heard(Write.class).getLast().mode()).isEqualTo(WriteMode.IF_NEWER);
+    assertThat(write).isNotDone();
+    remote.answerKeptBack();
+    assertThat(write).isCompletedWithValue(Status.OK);
   }
 
   @Test
