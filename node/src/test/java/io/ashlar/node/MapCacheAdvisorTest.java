@@ -17,7 +17,7 @@ final class MapCacheAdvisorTest {
     for (int i = 0; i <= 2 * MapCacheAdvisor.WINDOW_SAMPLES; i++) {
       lookups += lookupRate;
       misses += missRate;
-      advisor.sample(Map.of("d1", new DiskActivity(lookups, misses, usedBytes, LIMIT, 0, 0)));
+      advisor.sample(Map.of("d1", new DiskActivity(lookups, misses, usedBytes, LIMIT, 0, 0, 0)));
     }
     return advisor.advice();
   }

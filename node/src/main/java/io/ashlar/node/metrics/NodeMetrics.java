@@ -313,6 +313,7 @@ public final class NodeMetrics {
     disk.mapMisses.set(activity.mapMisses());
     disk.mapBytes.set(activity.mapBytes());
     disk.mapLimitBytes.set(activity.mapLimitBytes());
+    disk.bufferedUpdates.set(activity.bufferedUpdates());
     disk.syncs.set(activity.syncs());
     disk.threadTransfers.set(activity.threadTransfers());
   }
@@ -407,6 +408,7 @@ public final class NodeMetrics {
     private final AtomicLong mapMisses;
     private final AtomicLong mapBytes = new AtomicLong();
     private final AtomicLong mapLimitBytes = new AtomicLong();
+    private final AtomicLong bufferedUpdates = new AtomicLong();
     private boolean hasInfo;
 
     DiskMeters(String id) {
@@ -446,6 +448,11 @@ public final class NodeMetrics {
           "The disk's share of the map cache.",
           tags,
           mapLimitBytes::get);
+      gauge(
+          "ashlar_disk_map_buffered_updates",
+          "Updates of the block maps that wait for their merge.",
+          tags,
+          bufferedUpdates::get);
     }
 
     private AtomicLong counted(String name, String help) {

@@ -140,6 +140,7 @@ public final class LogStore implements StoreEngine {
         cache.misses(),
         cache.usedBytes(),
         cache.limitBytes(),
+        cache.bufferBudget().updates(),
         disk.threadTransfers(),
         engine.scheduler.device().syncs());
   }

@@ -5,6 +5,7 @@ package io.ashlar.store.schedule;
  *
  * @param mapLookups blocks looked up
  * @param mapMisses index pages read
+ * @param bufferedUpdates the map updates that wait for their merge now
  * @param threadTransfers see {@link io.ashlar.env.Disk#threadTransfers}
  */
 public record DiskActivity(
@@ -12,5 +13,6 @@ public record DiskActivity(
     long mapMisses,
     long mapBytes,
     long mapLimitBytes,
+    long bufferedUpdates,
     long threadTransfers,
     long syncs) {}
