@@ -53,7 +53,7 @@ public final class PoolWarnings {
           node,
           Events.warning(
               full ? "PoolFull" : "PoolFilling",
-              "%s Writes fail when it is full. Enlarge the pool, add a disk or a node, or delete"
+              "%s Writes wait when it is full. Enlarge the pool, add a disk or a node, or delete"
                   + " volumes or snapshots.",
               describe(node, pool)));
     } else if (!PoolUsage.HIGH.isReached(pool, 0) && warned.remove(id) != null) {
