@@ -103,6 +103,7 @@ public record LogAudit(FaultTimeline faults) {
           "RewindPending",
           "RolledBack",
           "RollbackPending",
+          "VolumeDestroyed",
           "VolumeRecovered" ->
           true;
       case "VolumeDegraded", "VolumeResyncing" ->
