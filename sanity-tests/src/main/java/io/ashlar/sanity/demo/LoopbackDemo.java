@@ -5,6 +5,7 @@ import static io.ashlar.sanity.cluster.Report.secondsSince;
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.cluster.NbdExport;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -105,6 +106,6 @@ final class LoopbackDemo {
   }
 
   private NbdExport open(String node, String name) throws IOException {
-    return new NbdExport(cluster.folder(node).resolve("nbd.sock"), name);
+    return new NbdExport(cluster, node, name);
   }
 }

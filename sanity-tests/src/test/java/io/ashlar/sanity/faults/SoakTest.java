@@ -3,7 +3,6 @@ package io.ashlar.sanity.faults;
 import static io.ashlar.sanity.cluster.Report.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.ashlar.sanity.backup.HistoryRun;
 import io.ashlar.sanity.backup.Site;
 import io.ashlar.sanity.backup.SnapshotClient;
@@ -13,15 +12,10 @@ import io.ashlar.sanity.cluster.Leftovers;
 import io.ashlar.sanity.fixture.StandingConditions;
 import io.ashlar.sanity.fixture.StandingConditions.Condition;
 import io.ashlar.sanity.soak.FaultTimeline;
-import io.ashlar.sanity.soak.FaultTimeline.Effect;
-import io.ashlar.sanity.soak.LogAudit;
 import io.ashlar.sanity.soak.Problems;
 import io.ashlar.sanity.soak.ResourceUse;
 import io.ashlar.sanity.soak.RetryingApi;
 import io.ashlar.sanity.soak.UserLoop;
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,9 +49,6 @@ final class SoakTest {
   /** Idle threads end after a minute. */
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(90);
 
-  /** With this load average per core, threads wait for longer than a slow link or disk takes. */
-  private static final int OVERLOAD = 5;
-
   private record User(String name, HistoryRun history, UserLoop loop) {}
 
   private final long seed = Long.parseLong(property("seed"));
@@ -72,6 +63,7 @@ final class SoakTest {
   private StandingConditions standing;
   private RetryingApi api;
   private Problems problems;
+  private RoundsUnderUsers underUsers;
 
   @Test
   void nothingIsLostLeakedOrMisreported() throws Exception {
@@ -80,8 +72,9 @@ final class SoakTest {
     site = new Site(work, "c", NODES.size(), "--frail-disks", "--disk-size", "4G");
     api = new RetryingApi(site, faults);
     problems = new Problems(api, Path.of(property("logs")));
+    underUsers = new RoundsUnderUsers(api, loops);
     try (SnapshotClient metadata = new SnapshotClient(site)) {
-      Thread.ofPlatform().daemon().name("load").start(this::sampleLoad);
+      underUsers.watchLoad();
       if (problems.check("set-up", () -> start(target, metadata))) {
         problems.check("fault rounds", this::injectFaults);
         problems.check("the end of the standing conditions", standing::remove);
@@ -93,18 +86,8 @@ final class SoakTest {
     } else {
       say("The search for leaks is skipped, because a failure leaves volumes behind.");
     }
-    auditLogs();
+    underUsers.unexplainedLogLines(MACHINES).forEach(problems::add);
     assertThat(problems.all()).as("problems of seed %d", seed).isEmpty();
-  }
-
-  private void sampleLoad() {
-    OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
-    while (true) {
-      if (system.getSystemLoadAverage() > OVERLOAD * system.getAvailableProcessors()) {
-        faults.overloaded(Instant.now());
-      }
-      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(5));
-    }
   }
 
   private void start(Path target, SnapshotClient metadata) throws Exception {
@@ -160,23 +143,7 @@ final class SoakTest {
     Instant end = Instant.now().plus(Duration.ofMinutes(Long.parseLong(property("minutes"))));
     while (Instant.now().isBefore(end)) {
       Thread.sleep(CALM);
-      List<FaultRounds.Strike> strikes = rounds.draw();
-      Map<String, Effect> struck = new HashMap<>();
-      strikes.forEach(it -> struck.put(it.machine().name(), effect(it.fault())));
-      faults.note("FAULTS " + strikes);
-      faults.begin(Instant.now(), struck);
-      rounds.round(strikes);
-      // Otherwise successive rounds could starve an operation until it times out.
-      UserLoop.awaitCurrentSteps(loops);
-      api.await(
-          "/volumes",
-          page ->
-              page.path("items")
-                  .valueStream()
-                  .allMatch(it ->
-                      it.path("state").asText().matches("Healthy|Creating|Deleting|Deleted")));
-      faults.recovered(Instant.now());
-      faults.note("RECOVERED");
+      underUsers.strike(rounds, rounds.draw());
     }
     say("Faults: " + rounds.counts());
   }
@@ -228,6 +195,7 @@ final class SoakTest {
   private void findLeaks(Path target) {
     faults.note("Looking for leaks");
     Instant end = Instant.now().plus(RELEASE_TIMEOUT);
+    problems.check("the trash", site::emptyTrash);
     problems.check("restore points", () -> HistoryRun.awaitNothingLeft(site, target));
     problems.check(
         "status",
@@ -253,26 +221,6 @@ final class SoakTest {
     Files.writeString(
         Path.of(property("logs"), machine + "-resources"), before + "\n" + now + "\n");
     now.leaksSince(before).forEach(it -> problems.add(machine + " leaks " + it));
-  }
-
-  private void auditLogs() throws IOException {
-    for (String machine : MACHINES) {
-      List<String> lines = new ArrayList<>(Files.readAllLines(site.folder(machine).resolve("log")));
-      if (NODES.contains(machine)) {
-        lines.addAll(Files.readAllLines(site.folder(machine).resolve("holder.log")));
-      }
-      new LogAudit(faults).unexplained(machine, lines).forEach(problems::add);
-    }
-  }
-
-  private static Effect effect(Fault fault) {
-    return switch (fault) {
-      case STOPPED -> Effect.STOP;
-      case KILLED -> Effect.KILL;
-      case SWITCHED_OFF -> Effect.POWER_LOSS;
-      case DISK_BROKEN -> Effect.DISK_FAILURE;
-      default -> Effect.NONE;
-    };
   }
 
   /** The users' models have no refused writes, so no disk is filled. */

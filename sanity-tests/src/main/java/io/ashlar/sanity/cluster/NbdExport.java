@@ -1,7 +1,8 @@
-package io.ashlar.sanity.demo;
+package io.ashlar.sanity.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -12,7 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 
 /** A blocking NBD client. A user without root cannot install libnbd for the demo. */
-final class NbdExport implements AutoCloseable {
+public final class NbdExport implements AutoCloseable {
   private static final int GREETING_BYTES = 18;
   private static final int FIXED_NEWSTYLE_NO_ZEROES = 3;
   private static final long OPTION_MAGIC = 0x49484156454f5054L;
@@ -23,14 +24,18 @@ final class NbdExport implements AutoCloseable {
   private static final int READ = 0;
   private static final int WRITE = 1;
   private static final int FLUSH = 3;
+  private static final int TRIM = 4;
+  private static final int QUEUE_DEPTH = 32;
 
   private final SocketChannel channel;
   private final DataInputStream in;
   private final DataOutputStream out;
+  private int inFlight;
 
-  NbdExport(Path socket, String name) throws IOException {
+  public NbdExport(DevCluster cluster, String node, String name) throws IOException {
+    Path socket = cluster.folder(node).resolve("nbd.sock");
     channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
-    in = new DataInputStream(Channels.newInputStream(channel));
+    in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
     out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
     try {
       negotiate(name.getBytes(UTF_8));
@@ -51,31 +56,59 @@ final class NbdExport implements AutoCloseable {
     in.skipNBytes(EXPORT_INFO_BYTES);
   }
 
-  byte[] read(long offset, int length) throws IOException {
-    request(READ, offset, length, new byte[0]);
+  public byte[] read(long offset, int length) throws IOException {
+    awaitReplies();
+    send(READ, offset, length, new byte[0]);
+    awaitReplies();
     byte[] data = new byte[length];
     in.readFully(data);
     return data;
   }
 
-  void writeDurably(long offset, byte[] data) throws IOException {
-    request(WRITE, offset, data.length, data);
-    request(FLUSH, 0, 0, new byte[0]);
+  /** Does not wait for the reply, so writes between two flushes may apply in any order. */
+  public void write(long offset, byte[] data) throws IOException {
+    send(WRITE, offset, data.length, data);
   }
 
-  private void request(int type, long offset, int length, byte[] payload) throws IOException {
+  /** Queued like a {@link #write}. */
+  public void trim(long offset, int length) throws IOException {
+    send(TRIM, offset, length, new byte[0]);
+  }
+
+  /** Makes all earlier requests durable, or reports their failure. */
+  public void flush() throws IOException {
+    awaitReplies();
+    send(FLUSH, 0, 0, new byte[0]);
+    awaitReplies();
+  }
+
+  public void writeDurably(long offset, byte[] data) throws IOException {
+    write(offset, data);
+    flush();
+  }
+
+  private void send(int type, long offset, int length, byte[] payload) throws IOException {
+    if (inFlight == QUEUE_DEPTH) {
+      awaitReplies();
+    }
     out.writeInt(REQUEST_MAGIC);
     out.writeInt(type); // no flags in the upper half
-    out.writeLong(0); // the cookie; only one request is in flight
+    out.writeLong(offset); // the cookie
     out.writeLong(offset);
     out.writeInt(length);
     out.write(payload);
+    inFlight++;
+  }
+
+  private void awaitReplies() throws IOException {
     out.flush();
-    int magic = in.readInt();
-    int error = in.readInt();
-    in.skipNBytes(Long.BYTES);
-    if (magic != REPLY_MAGIC || error != 0) {
-      throw new IOException("NBD command %d at %d failed: error %d".formatted(type, offset, error));
+    for (; inFlight > 0; inFlight--) {
+      int magic = in.readInt();
+      int error = in.readInt();
+      long offset = in.readLong();
+      if (magic != REPLY_MAGIC || error != 0) {
+        throw new IOException("The NBD request at %d failed: error %d".formatted(offset, error));
+      }
     }
   }
 
