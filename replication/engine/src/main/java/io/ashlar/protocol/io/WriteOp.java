@@ -39,8 +39,11 @@ public final class WriteOp {
   private boolean issued;
   private boolean acknowledged;
 
-  /** Whether every member that was sent it syncs before it responds. */
+  /** Whether it is to be durable; once it is acknowledged, whether it is. */
   boolean durable;
+
+  /** The members that were sent it as an ordinary write. */
+  long volatileMask;
 
   long appliedMask;
 

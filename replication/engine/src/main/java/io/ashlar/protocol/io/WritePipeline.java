@@ -346,10 +346,12 @@ public final class WritePipeline {
 
   private void send(WriteOp op, MemberLink member) {
     member.credit().spend(op.creditBlocks());
-    op.durable &= member.writesDurably();
-    WriteMode mode = op.durable ? WriteMode.DURABLE : WriteMode.IF_NEWER;
-    SyncedVersions.Sent sync =
-        op.durable ? synced.sending(member, watermark, op.lastVersion()) : null;
+    // A resync target syncs once, before it joins (I6). More syncs would slow its copy down.
+    boolean durable =
+        op.durable && member.writesDurably() && (context.sets().requiredMask() & member.bit()) != 0;
+    op.volatileMask |= durable ? 0 : member.bit();
+    WriteMode mode = durable ? WriteMode.DURABLE : WriteMode.IF_NEWER;
+    SyncedVersions.Sent sync = durable ? synced.sending(member, watermark, op.lastVersion()) : null;
     Message frame = op.frame(context.members().nextRequest(), context.epoch(), watermark, mode);
     ResponseHandler handler =
         new ResponseHandler() {
@@ -389,7 +391,7 @@ public final class WritePipeline {
         }
         if (!op.acknowledged()) {
           SlowReplicaDetector.LatencyWindow window =
-              op.durable ? member.latency().flushes() : member.latency().writes();
+              sync != null ? member.latency().flushes() : member.latency().writes();
           context.monitor().recordResponse(member, window, op.fanOut(), applied(op));
         }
         advance(op);
@@ -438,6 +440,7 @@ public final class WritePipeline {
     if (context.policy().mayAcknowledge() && !context.policy().holdsAcks()) {
       requireSafe(op);
       op.acknowledge();
+      op.durable &= (op.volatileMask & context.sets().requiredMask()) == 0;
       if (op.durable) {
         lastDurable = Math.max(lastDurable, op.lastVersion());
       } else {
