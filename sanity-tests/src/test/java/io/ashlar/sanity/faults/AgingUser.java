@@ -8,8 +8,6 @@ import io.ashlar.sanity.faults.StampedVolume.Kind;
 import io.ashlar.sanity.faults.StampedVolume.Snapshot;
 import io.ashlar.sanity.soak.FaultTimeline;
 import io.ashlar.sanity.soak.RetryingApi;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -96,6 +94,17 @@ final class AgingUser {
   }
 
   void step() throws Exception {
+    Instant begun = Instant.now();
+    performNext();
+    if (!api.faults().since(begun).isEmpty()) {
+      // An idle volume would recover from a power cut only at its next use, after the round.
+      for (StampedVolume volume : volumes) {
+        volume.scatter(1, random);
+      }
+    }
+  }
+
+  private void performNext() throws Exception {
     if (round.isEmpty()) {
       for (Operation operation : Operation.values()) {
         round.addAll(Collections.nCopies(operation.perRound, operation));
@@ -104,7 +113,7 @@ final class AgingUser {
       favourite = pick(volumes);
     }
     double percent = fullPercent(api);
-    if (percent > FULL_PERCENT + 2) {
+    if (percent > FULL_PERCENT + 1) {
       perform(random.nextInt(4) == 0 ? Operation.EXPIRE : Operation.TRIM, pick(volumes), percent);
       return;
     }
@@ -156,14 +165,14 @@ final class AgingUser {
     while (true) {
       try {
         return creation.call();
-      } catch (StatusRuntimeException refused) {
-        if (refused.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED
-            || Instant.now().isAfter(end)) {
+      } catch (StampedVolume.NoRoomException refused) {
+        if (Instant.now().isAfter(end)) {
           throw refused;
         }
         api.faults().note("%s frees space after %s".formatted(node, refused.getMessage()));
         count("refusal");
         trim(pick(volumes));
+        Thread.sleep(1_000); // until the nodes have reported the space
       }
     }
   }

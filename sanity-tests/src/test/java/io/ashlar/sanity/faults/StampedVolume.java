@@ -9,10 +9,13 @@ import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.NbdExport;
 import io.ashlar.sanity.soak.FaultTimeline;
 import io.ashlar.sanity.soak.RetryingApi;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -29,6 +32,13 @@ final class StampedVolume {
   record Kind(int mebibytes, String compression, boolean encrypted) {}
 
   record Snapshot(String id, StampedVolume volume, BlockStamps content) {}
+
+  /** The caller has to free space: waiting for a fault to end would not. */
+  static final class NoRoomException extends Exception {
+    NoRoomException(StatusRuntimeException refusal) {
+      super(refusal.getMessage(), refusal);
+    }
+  }
 
   private record Range(int first, int count) {}
 
@@ -63,7 +73,7 @@ final class StampedVolume {
         .putParameters("ashlar.io/compression", kind.compression)
         .getCapacityRangeBuilder()
         .setRequiredBytes((long) content.blocks() * BLOCK_BYTES);
-    this.csi = faults.call(() -> CsiVolume.create(api.cluster(), request));
+    this.csi = callForSpace(() -> CsiVolume.create(api.cluster(), request));
     attach();
   }
 
@@ -146,7 +156,7 @@ final class StampedVolume {
   }
 
   Snapshot snapshot(String name) throws Exception {
-    return new Snapshot(faults.call(() -> csi.takeSnapshot(name)), this, content.copy());
+    return new Snapshot(callForSpace(() -> csi.takeSnapshot(name)), this, content.copy());
   }
 
   void deleteSnapshot(Snapshot snapshot) throws Exception {
@@ -178,6 +188,17 @@ final class StampedVolume {
   void detach() throws Exception {
     faults.retry(() -> csi.unstage(node));
     faults.retry(() -> csi.detach(node));
+  }
+
+  private <T> T callForSpace(Callable<T> creation) throws Exception {
+    return faults.call(() -> {
+      try {
+        return creation.call();
+      } catch (StatusRuntimeException failed) {
+        boolean full = failed.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
+        throw full ? new NoRoomException(failed) : failed;
+      }
+    });
   }
 
   /** Repeats idempotent I/O, but only if a fault explains its failure. */
