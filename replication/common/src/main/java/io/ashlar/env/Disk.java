@@ -139,6 +139,11 @@ public interface Disk extends AutoCloseable {
     return false;
   }
 
+  /** Present for a file, whose first writes cost more than later ones. */
+  default Optional<UnwrittenSpace> unwrittenSpace() {
+    return Optional.empty();
+  }
+
   /** A thread for this disk's bulk copies, if the node has one to spare. */
   default Optional<Offload> offload() {
     return Optional.empty();

@@ -11,11 +11,14 @@ import static io.ashlar.sys.FileDescriptorIo.O_RDWR;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Offload;
 import io.ashlar.env.Readiness;
+import io.ashlar.env.UnwrittenSpace;
+import io.ashlar.env.UnwrittenSpace.Range;
 import io.ashlar.partition.PoolPartition;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.sys.AsyncIo.Operation;
 import io.ashlar.sys.Errno;
 import io.ashlar.sys.FileDescriptorIo;
+import io.ashlar.sys.FileExtents;
 import io.ashlar.sys.SyscallException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,6 +34,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -544,6 +548,19 @@ public final class FileDisk implements Disk {
   @Override
   public boolean canDiscard() {
     return discardMode.covers(device);
+  }
+
+  @Override
+  public Optional<UnwrittenSpace> unwrittenSpace() {
+    return device ? Optional.empty() : Optional.of(this::findUnwritten);
+  }
+
+  private void findUnwritten(Range within, Consumer<Optional<Range>> done) {
+    submit(() -> {
+      Optional<Range> found =
+          FileExtents.firstUnwritten(fd, within.movedBy(marginBytes), ALIGNMENT_BYTES);
+      complete(0, _ -> done.accept(found.map(it -> it.movedBy(-marginBytes))));
+    });
   }
 
   private int discardNow(long offsetBytes, long lengthBytes) {

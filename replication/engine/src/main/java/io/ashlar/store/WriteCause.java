@@ -10,5 +10,7 @@ public enum WriteCause {
   /** Index pages and checkpoints. */
   INDEX,
   /** Batch headers with their padding, segment summaries and replica metadata. */
-  LOG
+  LOG,
+  /** Zeros ahead of the log, once for each part of a pool file. */
+  PREWRITE
 }

@@ -2,11 +2,14 @@ package io.ashlar.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.ashlar.env.Disk;
 import io.ashlar.env.Readiness;
+import io.ashlar.env.UnwrittenSpace.Range;
 import io.ashlar.net.DataLoop;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -147,6 +150,39 @@ final class FileDiskTest {
           .isInstanceOf(DiskRefusedException.class)
           .hasMessageContaining("neither a file nor a block device");
     }
+  }
+
+  @Test
+  void unwrittenSpaceIsNeitherDataNorAHole() throws Exception {
+    assumeThat(Files.getFileStore(folder).type()).isIn("ext4", "xfs");
+    try (FileDisk disk = open(true)) {
+      assertThat(firstUnwritten(disk, pages(3, PAGES))).contains(pages(3, PAGES));
+      disk.writeNow(500L * PAGE_BYTES, page(0));
+      disk.syncNow();
+      assertThat(firstUnwritten(disk, pages(3, PAGES))).contains(pages(3, 500));
+      assertThat(firstUnwritten(disk, pages(500, 501))).isEmpty();
+
+      // More extents than one call returns.
+      disk.configure(new DiskAccess(DiscardMode.ALL, Optional::empty));
+      CompletableFuture<Integer> errno = new CompletableFuture<>();
+      loop.execute(() -> disk.discard(0, 500L * PAGE_BYTES, errno::complete));
+      assertThat(errno.get()).isZero();
+      for (int i = 0; i < 200; i += 2) {
+        disk.writeNow((long) i * PAGE_BYTES, page(i));
+      }
+      disk.syncNow();
+      assertThat(firstUnwritten(disk, pages(0, 900))).contains(pages(501, 900));
+    }
+  }
+
+  private static Range pages(long from, long to) {
+    return new Range(from * PAGE_BYTES, (to - from) * PAGE_BYTES);
+  }
+
+  private Optional<Range> firstUnwritten(FileDisk disk, Range within) throws Exception {
+    CompletableFuture<Optional<Range>> found = new CompletableFuture<>();
+    loop.execute(() -> disk.unwrittenSpace().orElseThrow().findFirst(within, found::complete));
+    return found.get();
   }
 
   @Test

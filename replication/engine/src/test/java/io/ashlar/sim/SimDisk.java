@@ -2,6 +2,8 @@ package io.ashlar.sim;
 
 import io.ashlar.env.Disk;
 import io.ashlar.env.Offload;
+import io.ashlar.env.UnwrittenSpace;
+import io.ashlar.env.UnwrittenSpace.Range;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -56,6 +58,8 @@ public final class SimDisk implements Disk {
   private long nextReadDelayNanos;
   private long syncDelayNanos;
   private long discardNanosMax;
+  private long zerosDelayNanos;
+  private Optional<SimExtents> extents = Optional.empty();
   private long syncs;
   private long requests;
   private long writtenBytes;
@@ -110,14 +114,29 @@ public final class SimDisk implements Disk {
     return this;
   }
 
+  /** Makes the disk a pool file, whose first writes are tracked there. */
+  public SimDisk preallocated(SimExtents its) {
+    extents = Optional.of(its);
+    return this;
+  }
+
+  /** Writes of nothing but zeros take up to this much longer, so that later ones overtake them. */
+  public SimDisk delayingZeros(long nanosMax) {
+    zerosDelayNanos = nanosMax;
+    return this;
+  }
+
   /**
    * Half of such handles take discards, quick or slow ones, half have a disk loop, and half take
-   * vectored writes.
+   * vectored writes. A third are files that report the data of earlier processes as unwritten.
    */
   public SimDisk varied() {
     SimRng traits = rng.fork("traits");
     offloads = traits.oneIn(2);
     vectored = traits.fork("vectored").oneIn(2);
+    if (traits.fork("file").oneIn(3)) {
+      preallocated(new SimExtents());
+    }
     return discarding(traits.oneIn(2) ? 0 : traits.oneIn(2) ? 1_000_000 : 200_000_000);
   }
 
@@ -324,7 +343,7 @@ public final class SimDisk implements Disk {
     Running write = new Running(offsetBytes, bytes, journalWrite(offsetBytes, bytes));
     running.add(write);
     later(
-        transferNanos(true, offsetBytes, bytes.length),
+        transferNanos(true, offsetBytes, bytes.length) + zerosNanos(bytes),
         () -> {
           running.remove(write);
           int at = 0;
@@ -339,10 +358,16 @@ public final class SimDisk implements Disk {
             faults.removeIf(
                 fault -> fault.mendedByWrite && fault.hits(offsetBytes, bytes.length, false));
             medium.write(offsetBytes, bytes);
+            extents.ifPresent(it -> it.write(offsetBytes, bytes.length));
             journalWriteDone(write.journalNumber);
           }
           done.done(errno);
         });
+  }
+
+  private long zerosNanos(byte[] bytes) {
+    boolean delayed = zerosDelayNanos > 0 && Arrays.equals(bytes, new byte[bytes.length]);
+    return delayed ? rng.between(0, zerosDelayNanos) : 0;
   }
 
   /** Takes as long as a write and a sync, but only this write is durable. */
@@ -454,6 +479,15 @@ public final class SimDisk implements Disk {
   @Override
   public boolean canDiscard() {
     return discardNanosMax > 0;
+  }
+
+  @Override
+  public Optional<UnwrittenSpace> unwrittenSpace() {
+    return extents.map(it ->
+        (within, done) -> {
+          Optional<Range> found = it.firstUnwritten(within);
+          later(0, () -> done.accept(found));
+        });
   }
 
   @Override

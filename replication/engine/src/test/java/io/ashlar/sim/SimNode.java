@@ -3,6 +3,7 @@ package io.ashlar.sim;
 import io.ashlar.env.Connector;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Offload;
+import io.ashlar.env.UnwrittenSpace;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.protocol.CompetingResync;
@@ -583,6 +584,13 @@ public final class SimNode {
     @Override
     public boolean canDiscard() {
       return disk.canDiscard();
+    }
+
+    @Override
+    public Optional<UnwrittenSpace> unwrittenSpace() {
+      return disk.unwrittenSpace()
+          .map(it ->
+              (within, done) -> it.findFirst(within, found -> loop.run(() -> done.accept(found))));
     }
 
     @Override

@@ -75,7 +75,7 @@ final class Discarder {
   }
 
   private void completed(int errno, long bytes, long nanos) {
-    segments.endDiscard();
+    segments.endErase();
     wakeWriters.run();
     if (errno == Disk.EOPNOTSUPP) {
       stop();

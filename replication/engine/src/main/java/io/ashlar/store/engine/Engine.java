@@ -85,6 +85,7 @@ public final class Engine {
   private final DeadBlockHints hints;
   private final Scrubber scrubber;
   private final Discarder discarder;
+  private final Prewriter prewriter;
   private final OptionalCheckpoints optional;
   private final IndexPageIo nodeIo;
   private final NodeBudget node;
@@ -213,6 +214,7 @@ public final class Engine {
     this.hints = new DeadBlockHints(disk, pool, segments, sequence, diskId);
     this.optional = new OptionalCheckpoints(checkpointer, segments, found.stats().entries());
     this.discarder = new Discarder(scheduler, timers, segments, counters, this::wakeWriters);
+    this.prewriter = new Prewriter(scheduler, pool, timers, segments, counters, this::wakeWriters);
     this.node = options.node();
     this.nodeIo = found.nodeIo();
     nodeIo.setHost(new NodeHost());
@@ -234,12 +236,12 @@ public final class Engine {
 
   /** Call every second. */
   public void tick() {
-
     gc.allowLongReplay();
     cache.shrink();
     limitBuffer();
     optional.tick();
     defragmenter.tick();
+    prewriter.tick();
     if (gc.isDeadlocked(gcStream.lacksSegment())) {
       endDeadlock();
     }
@@ -262,7 +264,7 @@ public final class Engine {
    * If that is used up too, it turns to index segments, which need no moves.
    */
   private void endDeadlock() {
-    if (segments.isNextDiscarding()) {
+    if (segments.isNextErasing()) {
       return;
     }
     if (!gcStream.borrowSegment(SegmentReserve.INDEX_FLUSH)) {
@@ -319,6 +321,7 @@ public final class Engine {
   public void park(Runnable done) {
     gc.stop();
     discarder.stop();
+    prewriter.stop();
     cleaner.stop();
     sweeper.stop();
     defragmenter.stop();
@@ -340,6 +343,7 @@ public final class Engine {
     hints.stop();
     gc.stop();
     discarder.stop();
+    prewriter.stop();
     growth.stop();
     cleaner.stop();
     sweeper.stop();
@@ -397,6 +401,7 @@ public final class Engine {
     @Override
     public void spaceChanged() {
       limitBuffer();
+      prewriter.pump();
       gc.schedule();
     }
 
@@ -731,6 +736,7 @@ public final class Engine {
       counters.written(WriteCause.INDEX, 2L * Format.PAGE_BYTES); // the superblocks
       wakeWriters();
       discarder.pump();
+      prewriter.pump();
       gc.checkpointDone();
       defragmenter.pump();
       optional.ended();

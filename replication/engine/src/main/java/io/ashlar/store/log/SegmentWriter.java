@@ -118,7 +118,7 @@ public final class SegmentWriter {
    *
    * @param reserve the free segments to leave to other writers
    * @return false if a new segment is needed and only the reserve is left, or the next one is being
-   *     discarded
+   *     erased
    */
   boolean ensureSpace(int entryCount, int payloadPages, SegmentReserve reserve) {
     if (segment >= 0 && !fits(entryCount, payloadPages)) {

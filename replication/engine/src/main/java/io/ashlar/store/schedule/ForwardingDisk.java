@@ -2,6 +2,7 @@ package io.ashlar.store.schedule;
 
 import io.ashlar.env.Disk;
 import io.ashlar.env.Offload;
+import io.ashlar.env.UnwrittenSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -102,6 +103,11 @@ public abstract class ForwardingDisk implements Disk {
   @Override
   public boolean canDiscard() {
     return disk.canDiscard();
+  }
+
+  @Override
+  public Optional<UnwrittenSpace> unwrittenSpace() {
+    return disk.unwrittenSpace();
   }
 
   @Override

@@ -96,7 +96,7 @@ public final class Segments {
   private DeadPages deadPages;
   private boolean lastVictimHeldIndex;
   private int heldForCheckpoint;
-  private int discarding = -1;
+  private int erasing = -1;
   private int scratch = -1;
   private int indexSegments;
   private long liveTotal;
@@ -185,7 +185,7 @@ public final class Segments {
   public boolean mayOpen(SegmentReserve reserve) {
     int held = reserve == SegmentReserve.CHECKPOINT ? 0 : heldForCheckpoint;
     return free.size() > Math.max(held, reserve.segments(this))
-        && !isNextDiscarding()
+        && !isNextErasing()
         && free.peek() != scratch;
   }
 
@@ -214,6 +214,11 @@ public final class Segments {
   /** The free list, in allocation order. */
   public List<Integer> free() {
     return List.copyOf(free);
+  }
+
+  /** The start of the free list. */
+  public List<Integer> nextFree(int countMax) {
+    return free.stream().limit(countMax).toList();
   }
 
   /** Live units on the disk, excluding checkpoint records. */
@@ -437,24 +442,38 @@ public final class Segments {
   }
 
   /**
-   * Selects a free segment, which must not be opened until {@link #endDiscard}; -1 if none is left.
+   * Selects a free segment, which must not be opened until {@link #endErase}; -1 if none is left.
    */
   public int beginDiscard() {
     BitSet from = freed.isEmpty() ? inherited : freed;
-    discarding = from.length() - 1;
-    if (discarding >= 0) {
-      from.clear(discarding);
+    erasing = from.length() - 1;
+    if (erasing >= 0) {
+      from.clear(erasing);
     }
-    return discarding;
+    return erasing;
   }
 
-  public void endDiscard() {
-    discarding = -1;
+  /**
+   * Not during a checkpoint: a segment that it has {@linkplain #releaseEarly released early} may
+   * have a summary that recovery needs.
+   */
+  public boolean mayErase(int segment) {
+    return states[segment] == State.FREE && heldForCheckpoint == 0;
+  }
+
+  /** Keeps writers from this free segment until {@link #endErase}, while zeros are written. */
+  public void beginErase(int segment) {
+    check(mayErase(segment), "Segment %s is erased while in use", segment);
+    erasing = segment;
+  }
+
+  public void endErase() {
+    erasing = -1;
   }
 
   /** Writers must then wait (I34). They cannot skip it, because recovery follows the free list. */
-  public boolean isNextDiscarding() {
-    return !free.isEmpty() && free.peek() == discarding;
+  public boolean isNextErasing() {
+    return !free.isEmpty() && free.peek() == erasing;
   }
 
   /** Closed segments without live data or readers. */

@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.env.Disk;
 import io.ashlar.env.Offload;
+import io.ashlar.env.UnwrittenSpace;
 import io.ashlar.store.format.Format;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,6 +57,18 @@ record RegionDisk(Disk disk, long regionBytes) implements Disk {
   @Override
   public void syncNow() throws IOException {
     disk.syncNow();
+  }
+
+  @Override
+  public Optional<UnwrittenSpace> unwrittenSpace() {
+    return disk.unwrittenSpace().map(this::inRegions);
+  }
+
+  private UnwrittenSpace inRegions(UnwrittenSpace space) {
+    return (within, done) -> {
+      long shift = within.offsetBytes() - below(within.offsetBytes());
+      space.findFirst(within.movedBy(-shift), found -> done.accept(found.map(it -> it.movedBy(shift))));
+    };
   }
 
   @Override
