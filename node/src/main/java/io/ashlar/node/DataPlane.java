@@ -104,7 +104,7 @@ final class DataPlane implements AutoCloseable {
             node.stateDir.id(),
             node.clock,
             loop,
-            loop,
+            node.loops.workersFor(loop),
             node.rng,
             transport.on(loop, store.home().pool()),
             new ControllerRecords(controller, transport, loop),
@@ -120,7 +120,7 @@ final class DataPlane implements AutoCloseable {
         storePorts
             .on(
                 own,
-                own,
+                node.loops.workersFor(own),
                 transport.on(own, home.pool()),
                 new ControllerRecords(controller, transport, own),
                 home.pool())

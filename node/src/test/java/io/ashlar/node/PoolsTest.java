@@ -118,7 +118,7 @@ final class PoolsTest {
           7,
           node.clock,
           loop,
-          loop,
+          node.loops.workersFor(loop),
           node.rng,
           null,
           null,

@@ -7,6 +7,7 @@ import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.net.NettyTransport;
+import io.ashlar.net.WorkerPool;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.DiskSettings;
@@ -33,6 +34,7 @@ public final class SmallNode implements AutoCloseable {
   public static final String BOOT_ID = "boot";
 
   private final DataLoop loop = new DataLoop("test");
+  private final WorkerPool workers = new WorkerPool(1);
   private final AlignedPool pool = new AlignedPool(1 << 20);
   private final NodeDisks disks;
   private final ReplicaHost replicas;
@@ -69,7 +71,7 @@ public final class SmallNode implements AutoCloseable {
             7,
             BootClock::nanos,
             loop,
-            loop,
+            workers.forLoop(loop),
             Rng.of(random),
             transport,
             records.apply(transport, loop),
@@ -110,6 +112,7 @@ public final class SmallNode implements AutoCloseable {
       return null;
     });
     disks.close();
+    workers.close();
     loop.close();
   }
 }

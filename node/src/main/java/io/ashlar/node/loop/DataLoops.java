@@ -2,7 +2,9 @@ package io.ashlar.node.loop;
 
 import io.ashlar.block.AlignedPool;
 import io.ashlar.disk.DiskAccess;
+import io.ashlar.env.Workers;
 import io.ashlar.net.DataLoop;
+import io.ashlar.net.WorkerPool;
 import io.ashlar.sys.HugePages;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,7 @@ public final class DataLoops implements AutoCloseable {
   private final List<PooledLoop> otherStores = new CopyOnWriteArrayList<>();
   private final Map<String, DataLoop> diskLoops = new ConcurrentHashMap<>();
   private final Map<String, Integer> disksByClass = new ConcurrentHashMap<>();
+  private final WorkerPool workers = new WorkerPool(Runtime.getRuntime().availableProcessors());
   private final int diskLoopsPerPool;
   private final boolean polling;
   private final long keptBytes;
@@ -79,6 +82,11 @@ public final class DataLoops implements AutoCloseable {
     return Optional.of(new DiskAccess.Loop(loop, loop));
   }
 
+  /** The node's threads for compression, which report to this loop. */
+  public Workers workersFor(DataLoop loop) {
+    return workers.forLoop(loop);
+  }
+
   public PerLoop<PooledLoop> volumes() {
     return volumes;
   }
@@ -98,6 +106,7 @@ public final class DataLoops implements AutoCloseable {
 
   @Override
   public void close() {
+    workers.close();
     diskLoops.values().forEach(DataLoop::close);
     all.reversed().forEach(it -> it.loop().close());
     otherStores.forEach(it -> it.loop().close());

@@ -17,6 +17,7 @@ import io.ashlar.model.View;
 import io.ashlar.model.VolumeView;
 import io.ashlar.net.DataLoop;
 import io.ashlar.net.NettyTransport;
+import io.ashlar.net.WorkerPool;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.agent.ControllerRecords;
 import io.ashlar.node.attach.Coordinators;
@@ -55,6 +56,7 @@ final class Life implements AutoCloseable {
 
   private final Surroundings surroundings;
   private final DataLoop loop = new DataLoop("rehearsal");
+  private final WorkerPool workers = new WorkerPool(1);
   private final AlignedPool payloads = new AlignedPool(POOL_BYTES);
   private final NettyTransport transport;
   private final ControllerClient controller;
@@ -140,7 +142,7 @@ final class Life implements AutoCloseable {
         surroundings.stateDirId(),
         surroundings.clock(),
         loop,
-        loop,
+        workers.forLoop(loop),
         surroundings.rng(),
         (_, handler) -> transport.connect(surroundings.node(), handler), // whose certificate it has
         new ControllerRecords(controller, transport, loop),
@@ -246,6 +248,7 @@ final class Life implements AutoCloseable {
             },
             loop);
     ended.join();
+    workers.close();
     loop.close();
   }
 }

@@ -2,7 +2,6 @@ package io.ashlar.codec;
 
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 
-import io.ashlar.block.Codec;
 import java.nio.ByteBuffer;
 
 /** Compresses a block only if that saves at least an eighth of it. Confined to one thread. */
@@ -11,18 +10,19 @@ final class AdaptiveCompressor {
   static final int STORED_BYTES_MAX = BLOCK_BYTES - BLOCK_BYTES / 8;
 
   private final Compressor algorithm;
-  private final CompressibilityHeuristic heuristic = new CompressibilityHeuristic();
+  private final CompressibilityHeuristic heuristic;
 
   /** Scratch space for the output. */
   private final ByteBuffer compressed;
 
-  AdaptiveCompressor(Compressor algorithm) {
+  AdaptiveCompressor(Compressor algorithm, CompressibilityHeuristic heuristic, ByteBuffer scratch) {
     this.algorithm = algorithm;
-    this.compressed = ByteBuffer.allocateDirect(algorithm.compressedBytesMax());
+    this.heuristic = heuristic;
+    this.compressed = scratch;
   }
 
-  Codec codec() {
-    return algorithm.codec();
+  Compressor algorithm() {
+    return algorithm;
   }
 
   /**

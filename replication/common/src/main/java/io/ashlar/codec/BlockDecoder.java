@@ -18,6 +18,9 @@ import java.nio.ByteBuffer;
 public final class BlockDecoder {
   private static final byte[] ZEROS = new byte[BLOCK_BYTES];
 
+  /** A single task would only add two hand-offs. LZ4 takes less time than those at any size. */
+  static final int JOB_BLOCKS_MIN = 2 * WorkerTasks.TASK_BLOCKS;
+
   private final PayloadPool pool;
   private final BlockCipher cipher;
   private final boolean asStored;
@@ -69,13 +72,55 @@ public final class BlockDecoder {
       return new BlockRun(run.firstBlock(), run.kinds(), run.versions(), run.crcs(), null);
     }
     try {
-      return restored(run);
+      return restored(run, null);
     } finally {
       run.release();
     }
   }
 
-  private BlockRun restored(BlockRun run) {
+  /**
+   * Decodes a run with many Zstandard blocks, except for their decompression, which is left to the
+   * job's tasks. Null for any other run, which needs {@link #open}.
+   *
+   * @param run borrowed
+   */
+  public DecompressionJob decompressionJob(BlockRun run) {
+    if (run.payload() == null || zstandardBlocks(run) < JOB_BLOCKS_MIN) {
+      return null;
+    }
+    DecompressionJob job = new DecompressionJob(zstandard(), run.count());
+    job.setResult(restored(run, job));
+    if (job.isEmpty()) { // none could be decrypted
+      job.result().release();
+      return null;
+    }
+    return job;
+  }
+
+  /**
+   * Returns what {@link #open} would, once the job's tasks have run.
+   *
+   * @param run the job's; borrowed
+   */
+  public BlockRun finish(DecompressionJob job, BlockRun run) {
+    if (!job.foundCorruption()) {
+      return job.result();
+    }
+    job.result().release();
+    return restored(run, null); // leaves the corrupt blocks out of the payload
+  }
+
+  private static int zstandardBlocks(BlockRun run) {
+    int count = 0;
+    for (int i = 0; run.seals() != null && i < run.count(); i++) {
+      if (run.seal(i) != null && run.seal(i).codec() == Codec.ZSTD) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  private BlockRun restored(BlockRun run, DecompressionJob jobOrNull) {
     BlockKind[] kinds = run.kinds().clone();
     int[] crcs = run.crcs().clone();
     Payload room = pool.lease(dataBlocks(kinds) * BLOCK_BYTES);
@@ -87,7 +132,7 @@ public final class BlockDecoder {
       for (int i = 0; i < kinds.length; i++) {
         if (kinds[i] == BlockKind.DATA) {
           int length = run.storedBytes(i);
-          if (open(run, i, stored, from, out, to)) {
+          if (open(run, i, stored, from, out, to, jobOrNull)) {
             to += BLOCK_BYTES;
           } else {
             kinds[i] = BlockKind.CORRUPT;
@@ -104,7 +149,7 @@ public final class BlockDecoder {
   }
 
   private boolean open(
-      BlockRun run, int index, ByteBuffer stored, int from, ByteBuffer out, int to) {
+      BlockRun run, int index, ByteBuffer stored, int from, ByteBuffer out, int to, DecompressionJob jobOrNull) {
     BlockSeal seal = run.seal(index);
     boolean encrypted = seal != null && seal.keyId() != 0;
     if (encrypted && asStored) {
@@ -116,20 +161,25 @@ public final class BlockDecoder {
       return false;
     }
     if (!encrypted) {
-      return decompress(seal, stored, from, out, to);
+      return decompress(seal, stored, from, out, to, jobOrNull);
     }
     long block = Address.block(run.firstBlock() + index); // of a snapshot: as the volume had it
     ByteBuffer decrypted = cipher.decrypt(block, run.versions()[index], seal, stored, from);
-    return decrypted != null && decompress(seal, decrypted, 0, out, to);
+    return decrypted != null && decompress(seal, decrypted, 0, out, to, jobOrNull);
   }
 
   private boolean decompress(
-      BlockSeal sealOrNull, ByteBuffer stored, int from, ByteBuffer out, int to) {
+      BlockSeal sealOrNull, ByteBuffer stored, int from, ByteBuffer out, int to, DecompressionJob jobOrNull) {
     if (sealOrNull == null || sealOrNull.codec() == Codec.RAW) {
       out.put(to, stored, from, BLOCK_BYTES);
       return true;
     }
     int length = sealOrNull.storedBytes();
+    if (jobOrNull != null && sealOrNull.codec() == Codec.ZSTD) {
+      out.put(to, stored, from, length);
+      jobOrNull.add(to, length);
+      return true;
+    }
     Compressor algorithm = sealOrNull.codec() == Codec.LZ4 ? lz4() : zstandard();
     return algorithm.decompress(stored, from, length, out, to);
   }

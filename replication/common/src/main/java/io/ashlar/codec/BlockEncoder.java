@@ -16,14 +16,14 @@ import java.util.zip.CRC32C;
  * coordinator. One per volume. Loop thread only.
  */
 public final class BlockEncoder {
-  /** To hand fewer to another thread takes as long as to make them smaller. */
-  static final int BLOCKS_BESIDE_MIN = 8;
+  /** Handing fewer blocks to a worker takes as long as compressing them. */
+  static final int JOB_BLOCKS_MIN = 8;
 
   /** Null if blocks are not made smaller. */
   private final AdaptiveCompressor compressor;
 
-  /** The same for the thread beside the loop. */
-  private final AdaptiveCompressor shrinkingBeside;
+  /** Also follows the results of jobs, whose tasks are too short to learn by themselves. */
+  private final CompressibilityHeuristic heuristic = new CompressibilityHeuristic(false);
 
   private final PayloadPool pool;
   private final BlockCipher cipher;
@@ -57,25 +57,23 @@ public final class BlockEncoder {
   }
 
   BlockEncoder(Compressor shrinkerOrNull, PayloadPool pool, BlockCipher cipherOrNull) {
-    this.compressor = shrinkerOrNull == null ? null : new AdaptiveCompressor(shrinkerOrNull);
-    this.shrinkingBeside = shrinkerOrNull == null ? null : new AdaptiveCompressor(shrinkerOrNull);
+    this.compressor = shrinkerOrNull == null ? null : new AdaptiveCompressor(shrinkerOrNull, heuristic, ByteBuffer.allocateDirect(shrinkerOrNull.compressedBytesMax()));
     this.pool = pool;
     this.cipher = cipherOrNull;
   }
 
   /**
-   * What is to be run by the thread beside the loop, and then given to {@link #seal}; null if that
-   * is not worth its while. It takes several times as long as all else that the loop does for a
-   * large write.
+   * A job for the workers, to be passed to {@link #seal} afterwards; null if the write is too small
+   * for that. Compression takes several times as long as all else that the loop does for a write.
    *
    * @param plain whole blocks; borrowed
    */
-  public ShrunkBlocks shrinkBeside(Payload plain) {
-    boolean worth = compressor != null && plain.lengthBytes() >= BLOCKS_BESIDE_MIN * BLOCK_BYTES;
-    return worth ? new ShrunkBlocks(shrinkingBeside, plain, pool.lease(plain.lengthBytes())) : null;
+  public CompressionJob compressionJob(Payload plain) {
+    boolean worth = compressor != null && plain.lengthBytes() >= JOB_BLOCKS_MIN * BLOCK_BYTES;
+    return worth ? new CompressionJob(compressor.algorithm(), heuristic.isSkipping(), plain, pool.lease(plain.lengthBytes())) : null;
   }
 
-  /** The same for a write of which nothing was done beside the loop. */
+  /** The same for a write without a job. */
   public EncodedBlocks seal(Payload plain, long firstBlock, long firstVersion) {
     return seal(plain, null, firstBlock, firstVersion);
   }
@@ -86,24 +84,24 @@ public final class BlockEncoder {
    *
    * <p>Which blocks are tried at all depends on those before: see {@link CompressibilityHeuristic}.
    *
-   * @param shrunkOrNull of the same blocks, if they were made smaller before; taken over too
+   * @param jobOrNull of the same blocks, if workers have compressed them; taken over too
    * @param firstBlock address of the first one, in blocks
    * @param firstVersion its version; the others have the next ones. Given out once and for ever, or
    *     a key would meet a nonce again.
    */
   public EncodedBlocks seal(
-      Payload plain, ShrunkBlocks shrunkOrNull, long firstBlock, long firstVersion) {
+      Payload plain, CompressionJob jobOrNull, long firstBlock, long firstVersion) {
     try {
-      return sealed(plain, shrunkOrNull, firstBlock, firstVersion);
+      return sealed(plain, jobOrNull, firstBlock, firstVersion);
     } finally {
-      if (shrunkOrNull != null) {
-        shrunkOrNull.release();
+      if (jobOrNull != null) {
+        jobOrNull.release();
       }
     }
   }
 
   private EncodedBlocks sealed(
-      Payload plain, ShrunkBlocks shrunkOrNull, long firstBlock, long firstVersion) {
+      Payload plain, CompressionJob jobOrNull, long firstBlock, long firstVersion) {
     check(plain.lengthBytes() % BLOCK_BYTES == 0, "%s bytes to seal", plain.lengthBytes());
     int count = plain.lengthBytes() / BLOCK_BYTES;
     ByteBuffer from = plain.view();
@@ -112,7 +110,7 @@ public final class BlockEncoder {
     Payload room = null;
     ByteBuffer to = null;
     for (int i = 0; i < count; i++) {
-      Codec codec = shrinkOne(from, shrunkOrNull, i);
+      Codec codec = shrinkOne(from, jobOrNull, i);
       BlockSeal seal = sealOne(codec, firstBlock + i, firstVersion + i);
       crcs[i] = checksum(stored, storedFrom, storedBytes);
       if (seal != null && room == null) {
@@ -136,11 +134,12 @@ public final class BlockEncoder {
   }
 
   /** Finds out what is to be stored of a block, before encryption: {@link #stored}. */
-  private Codec shrinkOne(ByteBuffer plain, ShrunkBlocks shrunkOrNull, int index) {
+  private Codec shrinkOne(ByteBuffer plain, CompressionJob jobOrNull, int index) {
     int at = index * BLOCK_BYTES;
-    if (shrunkOrNull != null) {
-      storedBytes = shrunkOrNull.storedBytes(index);
-      stored = shrunkOrNull.bytes();
+    if (jobOrNull != null) {
+      storedBytes = jobOrNull.storedBytes(index);
+      heuristic.tried(storedBytes < BLOCK_BYTES);
+      stored = jobOrNull.bytes();
       storedFrom = at;
     } else if (compressor != null) {
       storedBytes = compressor.compress(plain, at);
@@ -154,7 +153,7 @@ public final class BlockEncoder {
       storedFrom = at;
       return Codec.RAW;
     }
-    return shrunkOrNull != null ? shrunkOrNull.codec() : compressor.codec();
+    return jobOrNull != null ? jobOrNull.codec() : compressor.algorithm().codec();
   }
 
   /** Null if it is to be stored as it is. */

@@ -13,9 +13,23 @@ final class CompressibilityHeuristic {
   private int failures;
   private int skipped;
 
+  /**
+   * @param skipping whether to begin as after those failures. The first block is tried anyway
+   */
+  CompressibilityHeuristic(boolean skipping) {
+    if (skipping) {
+      failures = FAILURES_MAX;
+      skipped = TRY_ONE_OF - 1;
+    }
+  }
+
+  boolean isSkipping() {
+    return failures >= FAILURES_MAX;
+  }
+
   /** Call once per block; if true, report the result to {@link #tried}. */
   boolean shouldTry() {
-    if (failures < FAILURES_MAX) {
+    if (!isSkipping()) {
       return true;
     }
     skipped = (skipped + 1) % TRY_ONE_OF;

@@ -14,8 +14,8 @@ import java.nio.ByteBuffer;
  * at first use.
  *
  * <p>Its contexts lie outside the heap, 85 KiB a pair, and two threads in one of them would write
- * anywhere. So each thread has its own, for all volumes, and nobody frees them: the data loop and
- * the thread beside it live as long as the process.
+ * anywhere. So each thread has its own, for all volumes, and nobody frees them: the data loops and
+ * the workers live as long as the process.
  */
 final class Zstandard implements Compressor {
   private static final int LEVEL = 1;

@@ -1,6 +1,6 @@
 package io.ashlar.env;
 
-/** A thread beside the loop, for work that would keep the loop from everybody else. */
+/** A disk's own thread, for copies that would delay the store loop. */
 public interface Offload {
   /**
    * Runs {@code work} there, one after the other in the order of the calls, then {@code done} on

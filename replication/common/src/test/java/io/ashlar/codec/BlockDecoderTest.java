@@ -10,10 +10,12 @@ import io.ashlar.block.BlockSeal;
 import io.ashlar.block.Codec;
 import io.ashlar.block.Payload;
 import io.ashlar.model.Compression;
+import io.ashlar.model.VolumeId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import net.jpountz.lz4.LZ4Factory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -174,6 +176,38 @@ final class BlockDecoderTest {
     assertThat(opened.versions()).isEqualTo(run.versions());
     assertThat(Samples.bytes(opened.payload())).isEqualTo(Samples.joined(first, last));
     assertThat(run.kinds()[1]).isEqualTo(BlockKind.DATA);
+    opened.release();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void aJobGivesWhatOpenGives(boolean encrypted, boolean damaged) {
+    VolumeKey key = VolumeKey.of(new DataKey(new byte[DataKey.BYTES]), new VolumeId("v"));
+    BlockCipher cipher = encrypted ? new BlockCipher(key, 1) : null;
+    BlockDecoder decoder = new BlockDecoder(pool, cipher);
+    byte[][] plain = new byte[100][];
+    Arrays.setAll(plain, i -> i == 0 ? Samples.text(random) : Samples.any(random));
+    EncodedBlocks sealed =
+        new BlockEncoder(Compression.ZSTD, pool, cipher).seal(pool.of(Samples.joined(plain)), 7, 1000);
+    if (damaged) {
+      sealed.payload().view().putInt(0, 0);
+    }
+    BlockKind[] kinds = new BlockKind[plain.length];
+    Arrays.fill(kinds, BlockKind.DATA);
+    long[] versions = LongStream.range(1000, 1000 + plain.length).toArray();
+    BlockRun run = new BlockRun(7, kinds, versions, sealed.crcs(), sealed.seals(), sealed.payload());
+
+    DecompressionJob job = decoder.decompressionJob(run);
+    job.tasks().parallelStream().forEach(Runnable::run);
+    BlockRun finished = decoder.finish(job, run);
+    BlockRun opened = decoder.open(run);
+
+    assertThat(finished.kinds()).isEqualTo(opened.kinds());
+    assertThat(finished.crcs()).isEqualTo(opened.crcs());
+    assertThat(finished.has(BlockKind.CORRUPT)).isEqualTo(damaged);
+    assertThat(Samples.bytes(finished.payload()))
+        .isEqualTo(Samples.joined(Arrays.copyOfRange(plain, damaged ? 1 : 0, plain.length)));
+    finished.release();
     opened.release();
   }
 

@@ -9,8 +9,10 @@ import io.ashlar.block.Payload;
 import io.ashlar.model.Compression;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,7 +79,7 @@ final class BlockEncoderTest {
   void whatWasMadeSmallerBesideIsSealedAlike(Compression compression, boolean direct) {
     GuardedPool its = new GuardedPool(direct);
     byte[] plain = Samples.noise(random);
-    while (plain.length < BlockEncoder.BLOCKS_BESIDE_MIN * BLOCK_BYTES) {
+    while (plain.length < (3 * WorkerTasks.TASK_BLOCKS + 1) * BLOCK_BYTES) {
       plain = Samples.joined(plain, Samples.any(random));
     }
     EncodedBlocks alone = new BlockEncoder(compression, its, null).seal(its.of(plain), 7, 1000);
@@ -85,8 +87,8 @@ final class BlockEncoderTest {
     BlockEncoder sealer = new BlockEncoder(compression, its, null);
     Payload data = its.of(plain);
     Payload heldByTheFrontEnd = data.retain();
-    ShrunkBlocks compressed = sealer.shrinkBeside(data);
-    compressed.run();
+    CompressionJob compressed = sealer.compressionJob(data);
+    compressed.tasks().reversed().forEach(Runnable::run);
     EncodedBlocks sealed = sealer.seal(data, compressed, 7, 1000);
 
     assertThat(sealed.seals()).isEqualTo(alone.seals()).isNotNull();
@@ -100,12 +102,59 @@ final class BlockEncoderTest {
   }
 
   @Test
-  void whatIsQuicklyDoneIsNotHandedOver() {
-    Payload few = pool.lease((BlockEncoder.BLOCKS_BESIDE_MIN - 1) * BLOCK_BYTES);
-    Payload many = pool.lease(BlockEncoder.BLOCKS_BESIDE_MIN * BLOCK_BYTES);
+  void jobsSampleIncompressibleDataAndNoticeItsEnd() {
+    AtomicInteger attempts = new AtomicInteger();
+    BlockEncoder encoder = new BlockEncoder(counting(Lz4.fastest(), attempts), pool, null);
+    sealWithJob(encoder, Samples.noise(random));
+    assertThat(attempts.getAndSet(0)).isEqualTo(64);
 
-    assertThat(new BlockEncoder(Compression.LZ4, pool, null).shrinkBeside(few)).isNull();
-    assertThat(new BlockEncoder(Compression.NONE, pool, null).shrinkBeside(many)).isNull();
+    sealWithJob(encoder, Samples.noise(random));
+    assertThat(attempts.get()).isEqualTo(64 / CompressibilityHeuristic.TRY_ONE_OF);
+
+    assertThat(sealWithJob(encoder, Samples.text(random))).hasSize(64).doesNotContainNull();
+  }
+
+  private BlockSeal[] sealWithJob(BlockEncoder encoder, byte[] block) {
+    Payload data = pool.of(Samples.joined(Collections.nCopies(64, block).toArray(byte[][]::new)));
+    CompressionJob job = encoder.compressionJob(data);
+    job.tasks().forEach(Runnable::run);
+    EncodedBlocks sealed = encoder.seal(data, job, 7, 1000);
+    sealed.payload().release();
+    return sealed.seals();
+  }
+
+  private static Compressor counting(Compressor real, AtomicInteger attempts) {
+    return new Compressor() {
+      @Override
+      public Codec codec() {
+        return real.codec();
+      }
+
+      @Override
+      public int compressedBytesMax() {
+        return real.compressedBytesMax();
+      }
+
+      @Override
+      public int compress(ByteBuffer plain, int from, ByteBuffer out) {
+        attempts.incrementAndGet();
+        return real.compress(plain, from, out);
+      }
+
+      @Override
+      public boolean decompress(ByteBuffer stored, int from, int length, ByteBuffer out, int to) {
+        return real.decompress(stored, from, length, out, to);
+      }
+    };
+  }
+
+  @Test
+  void whatIsQuicklyDoneIsNotHandedOver() {
+    Payload few = pool.lease((BlockEncoder.JOB_BLOCKS_MIN - 1) * BLOCK_BYTES);
+    Payload many = pool.lease(BlockEncoder.JOB_BLOCKS_MIN * BLOCK_BYTES);
+
+    assertThat(new BlockEncoder(Compression.LZ4, pool, null).compressionJob(few)).isNull();
+    assertThat(new BlockEncoder(Compression.NONE, pool, null).compressionJob(many)).isNull();
     few.release();
     many.release();
     assertThat(pool.outstanding()).isZero();

@@ -1,6 +1,5 @@
 package io.ashlar.net;
 
-import io.ashlar.env.Offload;
 import io.ashlar.env.Readiness;
 import io.ashlar.env.StallDetector;
 import io.ashlar.env.Timers;
@@ -27,22 +26,19 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.FileDescriptor;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.management.ManagementFactory;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One thread of the data path, with its sockets and timers. Its offload thread starts on first use.
+ * One thread of the data path, with its sockets and timers.
  */
-public final class DataLoop implements Timers, Offload, Executor, Readiness, AutoCloseable {
+public final class DataLoop implements Timers, Executor, Readiness, AutoCloseable {
   /**
    * Buffers of the loop's sockets. Netty's default falls back to fresh memory for what comes in
    * large pieces, which has to be filled with zeros each time.
@@ -54,7 +50,6 @@ public final class DataLoop implements Timers, Offload, Executor, Readiness, Aut
   private final boolean epoll;
   private final String name;
   private final AdaptivePolling polling = new AdaptivePolling(System::nanoTime);
-  private final ExecutorService besides;
   private final StallDetector stalls = new StallDetector(System::nanoTime, this);
   private volatile long threadId;
 
@@ -74,7 +69,6 @@ public final class DataLoop implements Timers, Offload, Executor, Readiness, Aut
         epoll ? EpollIoHandler.newFactory(0, waiting) : NioIoHandler.newFactory();
     group = new TimeSlicedLoopGroup(name, factory, polling::foundWork);
     loop = group.next();
-    besides = Executors.newSingleThreadExecutor(new DefaultThreadFactory(name + "-beside", true));
     execute(stalls::start);
     execute(() -> threadId = Thread.currentThread().threadId());
   }
@@ -151,15 +145,6 @@ public final class DataLoop implements Timers, Offload, Executor, Readiness, Aut
   }
 
   @Override
-  public void beside(Runnable work, Runnable done) {
-    besides.execute(
-        guarded(() -> {
-          work.run();
-          execute(done);
-        }));
-  }
-
-  @Override
   public Optional<Watched> whenReadable(int fd, Runnable task) {
     if (!epoll) {
       return Optional.empty();
@@ -184,7 +169,6 @@ public final class DataLoop implements Timers, Offload, Executor, Readiness, Aut
 
   @Override
   public void close() {
-    besides.close(); // before the loop, which is told of each result
     group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
   }
 }

@@ -11,6 +11,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.protocol.machine.CoordinatorMachine;
 import io.ashlar.wire.Message;
+import java.util.List;
 
 /**
  * The side effects of a {@link CoordinatorMachine}. Implementations never call back synchronously.
@@ -27,8 +28,8 @@ public interface CoordinatorEffects {
   /** Opens a link to a member's replica. */
   void connect(Member member, Link.Handler<Message> handler);
 
-  /** {@link io.ashlar.env.Offload#beside}. */
-  void beside(Runnable work, Runnable done);
+  /** {@link io.ashlar.env.Workers#run}. */
+  void offload(Object owner, List<Runnable> tasks, Runnable done);
 
   /** Completes a front-end request. Takes ownership of the payload. */
   void complete(BlockRequest request, BlockRequest.Status status, Payload data);

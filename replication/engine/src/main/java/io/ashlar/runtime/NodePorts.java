@@ -3,10 +3,10 @@ package io.ashlar.runtime;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Clock;
 import io.ashlar.env.Connector;
-import io.ashlar.env.Offload;
 import io.ashlar.env.RecordStore;
 import io.ashlar.env.Rng;
 import io.ashlar.env.Timers;
+import io.ashlar.env.Workers;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.protocol.Timing;
@@ -31,7 +31,7 @@ public record NodePorts(
     long stateDirId,
     Clock clock,
     Timers timers,
-    Offload offload,
+    Workers workers,
     Rng rng,
     Connector<Message> connector,
     RecordStore records,
@@ -44,7 +44,7 @@ public record NodePorts(
    */
   public NodePorts on(
       Timers loop,
-      Offload itsOffload,
+      Workers itsWorkers,
       Connector<Message> itsConnector,
       RecordStore itsRecords,
       PayloadPool itsPool) {
@@ -55,7 +55,7 @@ public record NodePorts(
         stateDirId,
         clock,
         loop,
-        itsOffload,
+        itsWorkers,
         rng,
         itsConnector,
         itsRecords,
@@ -77,7 +77,7 @@ public record NodePorts(
           loop.after(
               0, () -> connectors.get(index).connect(to, new CrossLoopLink(loop, timers, handler)));
         };
-    return loops.contains(timers) ? this : on(timers, offload, elsewhere, records, pool);
+    return loops.contains(timers) ? this : on(timers, workers, elsewhere, records, pool);
   }
 
   /**
@@ -102,6 +102,6 @@ public record NodePorts(
         (to, handler) ->
             connector.connect(
                 to, new MigratingLink(home, spare, new LinkLoad(hysteresis), handler));
-    return on(timers, offload, spreading, records, pool);
+    return on(timers, workers, spreading, records, pool);
   }
 }

@@ -64,7 +64,7 @@ final class PoolClones implements ClonedStore.Sources {
     NodePorts blamed =
         ports.on(
             culprit.timers(ports.timers()),
-            ports.offload(),
+            ports.workers(),
             ports.connector(),
             ports.records(),
             ports.pool());

@@ -27,6 +27,7 @@ import io.ashlar.quarantine.Culprit;
 import io.ashlar.wire.Message;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -282,8 +283,8 @@ public final class VolumeCoordinator implements BlockDevice {
     }
 
     @Override
-    public void beside(Runnable work, Runnable done) {
-      ports.offload().beside(culprit.task(work), culprit.task(done));
+    public void offload(Object owner, List<Runnable> tasks, Runnable done) {
+      ports.workers().run(owner, tasks.stream().map(culprit::task).toList(), culprit.task(done));
     }
 
     @Override

@@ -158,11 +158,11 @@ public final class ScriptedCluster implements CoordinatorEffects {
     }
   }
 
-  /** The thread beside the loop; it begins with {@link #besideGoesOn}. */
+  /** The workers begin with {@link #besideGoesOn}. */
   @Override
-  public void beside(Runnable work, Runnable done) {
+  public void offload(Object owner, List<Runnable> tasks, Runnable done) {
     beside.add(() -> {
-      work.run();
+      tasks.forEach(Runnable::run);
       later(done);
     });
   }
@@ -339,6 +339,10 @@ public final class ScriptedCluster implements CoordinatorEffects {
 
   public CompletableFuture<Status> read(int block) {
     return submit(Kind.READ, block, null);
+  }
+
+  public CompletableFuture<Status> read(int block, int blocks) {
+    return submit(Kind.READ, block, blocks, null);
   }
 
   public CompletableFuture<Optional<Snapshot>> takeSnapshot(int number) {

@@ -170,7 +170,7 @@ final class ForwardingCluster implements RecordStore {
               number + 1L,
               events::now,
               timers,
-              events::beside,
+              events::offload,
               new SimRng(number),
               this::connect,
               new Records(),

@@ -79,7 +79,7 @@ final class MultiVolumeCluster implements RecordStore {
               i + 1L,
               events::now,
               timers,
-              events::beside,
+              events::offload,
               new SimRng(i),
               (to, handler) -> hosts.get(to).connectLocally(handler),
               this,

@@ -87,7 +87,7 @@ final class VolumeCoordinatorTest {
             3,
             events::now,
             events::after,
-            events::beside,
+            events::offload,
             new SimRng(2),
             (to, handler) -> {
               throw new AssertionError("there is no other node");

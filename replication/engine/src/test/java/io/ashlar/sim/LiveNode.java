@@ -126,7 +126,7 @@ final class LiveNode {
         replica,
         cluster.events::now,
         timers,
-        cluster.events::beside,
+        cluster.events::offload,
         cluster.rng,
         this::connect,
         records,

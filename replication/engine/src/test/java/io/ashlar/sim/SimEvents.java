@@ -1,5 +1,6 @@
 package io.ashlar.sim;
 
+import java.util.List;
 import java.util.PriorityQueue;
 
 /** The one event queue of a simulation: virtual nanoseconds, ties in order of insertion. */
@@ -25,12 +26,12 @@ public final class SimEvents {
     queue.add(new Event(now + Math.max(0, delayNanos), inserted++, task));
   }
 
-  /** {@link io.ashlar.env.Offload#beside}, as if there were another thread. */
-  public void beside(Runnable work, Runnable done) {
+  /** {@link io.ashlar.env.Workers#run}, as if there were other threads. A small job overtakes a large one. */
+  public void offload(Object owner, List<Runnable> tasks, Runnable done) {
     after(
-        BESIDE_NANOS,
+        tasks.size() * BESIDE_NANOS,
         () -> {
-          work.run();
+          tasks.reversed().forEach(Runnable::run);
           after(BESIDE_NANOS, done);
         });
   }

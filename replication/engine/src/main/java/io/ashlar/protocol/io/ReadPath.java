@@ -4,7 +4,9 @@ import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.BlockSeal;
+import io.ashlar.codec.DecompressionJob;
 import io.ashlar.model.Address;
+import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.state.CoordinatorContext;
@@ -18,7 +20,9 @@ import io.ashlar.wire.Message.WriteMode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Lease-based reads with read repair. A read goes to one in-sync replica, which {@link
@@ -79,10 +83,12 @@ public final class ReadPath {
   private record Fetched(Task task, ReadResult result) {}
 
   private final CoordinatorContext context;
+  private final CoordinatorEffects effects;
   private final VolumeCodec codec;
   private final IoFailureLog failures;
   private final WritePipeline writes;
   private final ReadBalancer balancer;
+  private final Runnable advance;
 
   /** Reads that wait for a usable member. */
   private final List<Task> waiting = new ArrayList<>();
@@ -93,12 +99,20 @@ public final class ReadPath {
   /** Reads that wait for a link's window, in order of arrival. */
   private final Deque<Task> throttled = new ArrayDeque<>();
 
+  /** Reads whose data the workers are decompressing. */
+  private final Set<Task> decompressing = new LinkedHashSet<>();
+
   private boolean failed;
   private long overlapping;
   private long repaired;
 
+  /**
+   * @param advance runs the coordinator after offloaded work completes
+   */
   public ReadPath(
-      CoordinatorContext context, VolumeCodec codec, IoFailureLog failures, WritePipeline writes) {
+      CoordinatorContext context, CoordinatorEffects effects, VolumeCodec codec, IoFailureLog failures, WritePipeline writes, Runnable advance) {
+    this.effects = effects;
+    this.advance = advance;
     this.context = context;
     this.codec = codec;
     this.failures = failures;
@@ -301,9 +315,29 @@ public final class ReadPath {
   }
 
   private void arrived(Task task, MemberLink member, BlockRun run) {
-    ReadResult result = decode(run);
+    DecompressionJob job = codec.decoder().decompressionJob(run);
+    if (job == null) {
+      decoded(task, member, decode(run));
+      return;
+    }
+    decompressing.add(task);
+    effects.offload(
+        this,
+        job.tasks(),
+        () -> {
+          ReadResult result = new ReadResult(run, codec.decoder().finish(job, run));
+          if (decompressing.remove(task)) {
+            decoded(task, member, result);
+            advance.run();
+          } else {
+            result.release(); // the read has failed meanwhile
+          }
+        });
+  }
+
+  private void decoded(Task task, MemberLink member, ReadResult result) {
     boolean good = true;
-    for (int i = 0; i < run.count(); i++) {
+    for (int i = 0; i < result.plain.count(); i++) {
       if (result.plain.kinds()[i] == BlockKind.CORRUPT) {
         task.corrupt.add(new Corrupt(member, i));
         good = false;
@@ -433,6 +467,8 @@ public final class ReadPath {
       tasks.add(read.task);
     }
     withoutLease.clear();
+    tasks.addAll(decompressing);
+    decompressing.clear();
     tasks.addAll(throttled);
     throttled.clear();
     tasks.forEach(task -> task.callback.done(Status.SHUT_DOWN, null));

@@ -9,7 +9,7 @@ import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
-import io.ashlar.codec.ShrunkBlocks;
+import io.ashlar.codec.CompressionJob;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.state.CoordinatorContext;
 import java.nio.ByteBuffer;
@@ -54,7 +54,7 @@ public final class RequestDispatcher {
   /** Sub-block writes that await their read. */
   private final Map<WriteOp, Edge> edges = new HashMap<>();
 
-  /** Writes being compressed on the offload thread. */
+  /** Writes being compressed by the workers. */
   private final Set<WriteOp> compressing = new HashSet<>();
 
   private final TrimThrottle trims = new TrimThrottle();
@@ -186,14 +186,15 @@ public final class RequestDispatcher {
    * though: that could pin a second buffer for hours.
    */
   private void compress(WriteOp op) {
-    ShrunkBlocks blocks = context.policy().mayIssue() ? op.compressionTask(codec.encoder()) : null;
+    CompressionJob blocks = context.policy().mayIssue() ? op.compressionTask(codec.encoder()) : null;
     if (blocks == null) {
       writes.ready(op);
       return;
     }
     compressing.add(op);
-    effects.beside(
-        blocks,
+    effects.offload(
+        this,
+        blocks.tasks(),
         () -> {
           if (compressing.remove(op)) {
             op.compressed(blocks);

@@ -6,7 +6,7 @@ import io.ashlar.block.BlockSeal;
 import io.ashlar.block.Payload;
 import io.ashlar.codec.BlockEncoder;
 import io.ashlar.codec.EncodedBlocks;
-import io.ashlar.codec.ShrunkBlocks;
+import io.ashlar.codec.CompressionJob;
 import io.ashlar.protocol.peer.SlowReplicaDetector;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Write;
@@ -31,7 +31,7 @@ public final class WriteOp {
   private Payload data;
 
   /** The result of offloaded compression, if any, until the write is issued. */
-  private ShrunkBlocks compressed;
+  private CompressionJob compressed;
 
   private int[] crcs;
   private BlockSeal[] seals;
@@ -73,12 +73,12 @@ public final class WriteOp {
   }
 
   /** The compression to offload, or null if there is none. */
-  ShrunkBlocks compressionTask(BlockEncoder encoder) {
-    return data == null ? null : encoder.shrinkBeside(data);
+  CompressionJob compressionTask(BlockEncoder encoder) {
+    return data == null ? null : encoder.compressionJob(data);
   }
 
   /** Takes ownership of the compressed blocks. */
-  void compressed(ShrunkBlocks blocks) {
+  void compressed(CompressionJob blocks) {
     compressed = blocks;
   }
 

@@ -138,7 +138,7 @@ public final class CoordinatorMachine {
             context, effects, pool, codec, () -> tick(effects.now()), throttle::recordLatency);
     this.writes =
         new WritePipeline(context, codec, failures, requests::writeDone, this::streamStarting);
-    this.reads = new ReadPath(context, codec, failures, writes);
+    this.reads = new ReadPath(context, effects, codec, failures, writes, () -> tick(effects.now()));
     this.flushes = new FlushPath(context, writes);
     this.mapped = new BlockStatusPath(reads, context);
     requests.connect(writes, reads, flushes);
