@@ -436,7 +436,8 @@ public final class NodeMetrics {
             cause,
             counted(
                 "written_bytes",
-                "Bytes written, by cause: client, copy, gc, defragmentation, index, log or prewrite.",
+                "Bytes written, by cause: client, copy, gc, defragmentation, index, log or"
+                    + " prewrite.",
                 tags.and("cause", cause.name().toLowerCase(Locale.ROOT))));
       }
       threadTransfers = counted("thread_transfers", "Disk operations that needed a thread.");

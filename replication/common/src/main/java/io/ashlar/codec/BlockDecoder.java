@@ -149,7 +149,13 @@ public final class BlockDecoder {
   }
 
   private boolean open(
-      BlockRun run, int index, ByteBuffer stored, int from, ByteBuffer out, int to, DecompressionJob jobOrNull) {
+      BlockRun run,
+      int index,
+      ByteBuffer stored,
+      int from,
+      ByteBuffer out,
+      int to,
+      DecompressionJob jobOrNull) {
     BlockSeal seal = run.seal(index);
     boolean encrypted = seal != null && seal.keyId() != 0;
     if (encrypted && asStored) {
@@ -169,7 +175,12 @@ public final class BlockDecoder {
   }
 
   private boolean decompress(
-      BlockSeal sealOrNull, ByteBuffer stored, int from, ByteBuffer out, int to, DecompressionJob jobOrNull) {
+      BlockSeal sealOrNull,
+      ByteBuffer stored,
+      int from,
+      ByteBuffer out,
+      int to,
+      DecompressionJob jobOrNull) {
     if (sealOrNull == null || sealOrNull.codec() == Codec.RAW) {
       out.put(to, stored, from, BLOCK_BYTES);
       return true;

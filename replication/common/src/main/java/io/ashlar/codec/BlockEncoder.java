@@ -57,7 +57,13 @@ public final class BlockEncoder {
   }
 
   BlockEncoder(Compressor shrinkerOrNull, PayloadPool pool, BlockCipher cipherOrNull) {
-    this.compressor = shrinkerOrNull == null ? null : new AdaptiveCompressor(shrinkerOrNull, heuristic, ByteBuffer.allocateDirect(shrinkerOrNull.compressedBytesMax()));
+    this.compressor =
+        shrinkerOrNull == null
+            ? null
+            : new AdaptiveCompressor(
+                shrinkerOrNull,
+                heuristic,
+                ByteBuffer.allocateDirect(shrinkerOrNull.compressedBytesMax()));
     this.pool = pool;
     this.cipher = cipherOrNull;
   }
@@ -70,7 +76,10 @@ public final class BlockEncoder {
    */
   public CompressionJob compressionJob(Payload plain) {
     boolean worth = compressor != null && plain.lengthBytes() >= JOB_BLOCKS_MIN * BLOCK_BYTES;
-    return worth ? new CompressionJob(compressor.algorithm(), heuristic.isSkipping(), plain, pool.lease(plain.lengthBytes())) : null;
+    return worth
+        ? new CompressionJob(
+            compressor.algorithm(), heuristic.isSkipping(), plain, pool.lease(plain.lengthBytes()))
+        : null;
   }
 
   /** The same for a write without a job. */

@@ -28,7 +28,8 @@ public final class CompressionJob {
    * @param plain whole blocks; one more count of it is held until the release
    * @param output as large; taken over
    */
-  CompressionJob(Compressor algorithm, boolean expectsIncompressible, Payload plain, Payload output) {
+  CompressionJob(
+      Compressor algorithm, boolean expectsIncompressible, Payload plain, Payload output) {
     this.algorithm = algorithm;
     this.expectsIncompressible = expectsIncompressible;
     this.plain = plain.retain();

@@ -188,14 +188,16 @@ final class BlockDecoderTest {
     byte[][] plain = new byte[100][];
     Arrays.setAll(plain, i -> i == 0 ? Samples.text(random) : Samples.any(random));
     EncodedBlocks sealed =
-        new BlockEncoder(Compression.ZSTD, pool, cipher).seal(pool.of(Samples.joined(plain)), 7, 1000);
+        new BlockEncoder(Compression.ZSTD, pool, cipher)
+            .seal(pool.of(Samples.joined(plain)), 7, 1000);
     if (damaged) {
       sealed.payload().view().putInt(0, 0);
     }
     BlockKind[] kinds = new BlockKind[plain.length];
     Arrays.fill(kinds, BlockKind.DATA);
     long[] versions = LongStream.range(1000, 1000 + plain.length).toArray();
-    BlockRun run = new BlockRun(7, kinds, versions, sealed.crcs(), sealed.seals(), sealed.payload());
+    BlockRun run =
+        new BlockRun(7, kinds, versions, sealed.crcs(), sealed.seals(), sealed.payload());
 
     DecompressionJob job = decoder.decompressionJob(run);
     job.tasks().parallelStream().forEach(Runnable::run);

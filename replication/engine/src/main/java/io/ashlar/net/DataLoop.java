@@ -35,9 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/**
- * One thread of the data path, with its sockets and timers.
- */
+/** One thread of the data path, with its sockets and timers. */
 public final class DataLoop implements Timers, Executor, Readiness, AutoCloseable {
   /**
    * Buffers of the loop's sockets. Netty's default falls back to fresh memory for what comes in

@@ -33,7 +33,15 @@ public final class WorkerPool implements AutoCloseable {
   public WorkerPool(int cores) {
     int count = Math.ceilDiv(cores, CORES_PER_THREAD);
     // The loops close later, and may still submit work that no longer matters.
-    threads = new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("codec", true), new ThreadPoolExecutor.DiscardPolicy());
+    threads =
+        new ThreadPoolExecutor(
+            count,
+            count,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory("codec", true),
+            new ThreadPoolExecutor.DiscardPolicy());
   }
 
   public Workers forLoop(Timers loop) {

@@ -26,7 +26,10 @@ public final class SimEvents {
     queue.add(new Event(now + Math.max(0, delayNanos), inserted++, task));
   }
 
-  /** {@link io.ashlar.env.Workers#run}, as if there were other threads. A small job overtakes a large one. */
+  /**
+   * {@link io.ashlar.env.Workers#run}, as if there were other threads. A small job overtakes a
+   * large one.
+   */
   public void offload(Object owner, List<Runnable> tasks, Runnable done) {
     after(
         tasks.size() * BESIDE_NANOS,

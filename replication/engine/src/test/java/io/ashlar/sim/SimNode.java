@@ -242,7 +242,13 @@ public final class SimNode {
         stateDirId,
         cluster.events()::now,
         loop,
-        (owner, tasks, done) -> cluster.events().offload(owner, tasks.stream().<Runnable>map(task -> () -> run(thisLife, task)).toList(), () -> loop.run(done)),
+        (owner, tasks, done) ->
+            cluster
+                .events()
+                .offload(
+                    owner,
+                    tasks.stream().<Runnable>map(task -> () -> run(thisLife, task)).toList(),
+                    () -> loop.run(done)),
         rng.fork(purpose + thisLife),
         cluster.network().connector(this, loop),
         cluster.records().portOf(this, thisLife),

@@ -110,7 +110,12 @@ public final class ReadPath {
    * @param advance runs the coordinator after offloaded work completes
    */
   public ReadPath(
-      CoordinatorContext context, CoordinatorEffects effects, VolumeCodec codec, IoFailureLog failures, WritePipeline writes, Runnable advance) {
+      CoordinatorContext context,
+      CoordinatorEffects effects,
+      VolumeCodec codec,
+      IoFailureLog failures,
+      WritePipeline writes,
+      Runnable advance) {
     this.effects = effects;
     this.advance = advance;
     this.context = context;

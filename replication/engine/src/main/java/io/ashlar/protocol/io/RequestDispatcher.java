@@ -186,7 +186,8 @@ public final class RequestDispatcher {
    * though: that could pin a second buffer for hours.
    */
   private void compress(WriteOp op) {
-    CompressionJob blocks = context.policy().mayIssue() ? op.compressionTask(codec.encoder()) : null;
+    CompressionJob blocks =
+        context.policy().mayIssue() ? op.compressionTask(codec.encoder()) : null;
     if (blocks == null) {
       writes.ready(op);
       return;

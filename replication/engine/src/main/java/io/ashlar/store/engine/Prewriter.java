@@ -29,8 +29,8 @@ final class Prewriter {
   /** A commit may wait behind one such write, and the next one pays for the journal. */
   static final int WRITE_BYTES_MAX = 1 << 20;
 
-  /** Beside clients, the zeros get a tenth of the time. */
-  private static final int PAUSE_FACTOR = 9;
+  /** Beside clients, the zeros get a quarter of the time. With a tenth, commits outrun them. */
+  private static final int PAUSE_FACTOR = 3;
 
   /** With more data for each sync, writing it twice costs more than the journal does. */
   private static final long BULK_BYTES_PER_SYNC = 128 << 10;

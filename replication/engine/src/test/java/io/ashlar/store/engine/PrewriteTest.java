@@ -41,11 +41,13 @@ final class PrewriteTest {
     return first;
   }
 
-  /** Returns the share of the commits that changed the file's metadata, or followed such a write. */
+  /**
+   * Returns the share of the commits that changed the file's metadata, or followed such a write.
+   */
   private double commit(StoreFixture fixture, int count) {
     long before = extents.conversions();
     for (int i = 0; i < count; i++) {
-      write(fixture, i % 64 * 2, 2);
+      write(fixture, i % 64 * 2L, 2);
       assertThat(fixture.sync(fixture.replica("v"))).isEqualTo(OK);
     }
     return (double) (extents.conversions() - before) / count;
@@ -144,16 +146,18 @@ final class PrewriteTest {
       fixture.hardware = disk -> disk.preallocated(new SimExtents()).delayingZeros(SECOND / 200);
       fixture.open().create("v");
       long[] flushed = new long[12];
+      long zeros = 0;
       for (int step = 1; step <= 240; step++) {
         int run = fixture.rng.nextInt(flushed.length);
         flushed[run] = write(fixture, (long) run * RUN, RUN);
         if (step % 20 == 0) {
           fixture.sync(fixture.replica("v"));
-          assertThat(prewritten(fixture)).isPositive();
+          zeros += prewritten(fixture);
           fixture.losePower();
           expect(fixture.open(), flushed);
         }
       }
+      assertThat(zeros).isGreaterThan(10L * StoreFixture.SEGMENT_BYTES);
     }
   }
 

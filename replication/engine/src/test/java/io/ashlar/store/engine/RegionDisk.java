@@ -67,7 +67,8 @@ record RegionDisk(Disk disk, long regionBytes) implements Disk {
   private UnwrittenSpace inRegions(UnwrittenSpace space) {
     return (within, done) -> {
       long shift = within.offsetBytes() - below(within.offsetBytes());
-      space.findFirst(within.movedBy(-shift), found -> done.accept(found.map(it -> it.movedBy(shift))));
+      space.findFirst(
+          within.movedBy(-shift), found -> done.accept(found.map(it -> it.movedBy(shift))));
     };
   }
 
