@@ -1,6 +1,5 @@
 package io.ashlar.sys;
 
-import io.ashlar.env.UnwrittenSpace.Range;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -28,13 +27,15 @@ public final class FileExtents {
   private static final int FIEMAP_EXTENT_UNWRITTEN = 0x800;
   private static final int EXTENTS_PER_CALL = 64;
 
+  public record Extent(long offsetBytes, long lengthBytes) {}
+
   private FileExtents() {}
 
   /**
    * The first aligned part of the range that is allocated but unwritten. Empty if there is none, or
    * the file system does not tell. Blocking.
    */
-  public static Optional<Range> firstUnwritten(int fd, Range within, int alignmentBytes) {
+  public static Optional<Extent> firstUnwritten(int fd, Extent within, int alignmentBytes) {
     long end = within.offsetBytes() + within.lengthBytes();
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment map = arena.allocate(HEADER_BYTES + EXTENTS_PER_CALL * EXTENT_BYTES, 8);
@@ -50,7 +51,7 @@ public final class FileExtents {
           long to = at / alignmentBytes * alignmentBytes;
           int flags = extent.get(ValueLayout.JAVA_INT, FE_FLAGS);
           if ((flags & FIEMAP_EXTENT_UNWRITTEN) != 0 && from < to) {
-            return Optional.of(new Range(from, to - from));
+            return Optional.of(new Extent(from, to - from));
           }
         }
       }

@@ -19,6 +19,7 @@ import io.ashlar.sys.AsyncIo.Operation;
 import io.ashlar.sys.Errno;
 import io.ashlar.sys.FileDescriptorIo;
 import io.ashlar.sys.FileExtents;
+import io.ashlar.sys.FileExtents.Extent;
 import io.ashlar.sys.SyscallException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -557,9 +558,11 @@ public final class FileDisk implements Disk {
 
   private void findUnwritten(Range within, Consumer<Optional<Range>> done) {
     submit(() -> {
+      Extent inFile = new Extent(marginBytes + within.offsetBytes(), within.lengthBytes());
       Optional<Range> found =
-          FileExtents.firstUnwritten(fd, within.movedBy(marginBytes), ALIGNMENT_BYTES);
-      complete(0, _ -> done.accept(found.map(it -> it.movedBy(-marginBytes))));
+          FileExtents.firstUnwritten(fd, inFile, ALIGNMENT_BYTES)
+              .map(it -> new Range(it.offsetBytes() - marginBytes, it.lengthBytes()));
+      complete(0, _ -> done.accept(found));
     });
   }
 
