@@ -1728,9 +1728,10 @@ rules:
   - apiGroups: [apps]
     resources: [daemonsets]
     verbs: [list]
+  # In a rollout, they also label a node's two pods, or delete the old one if both do not fit.
   - apiGroups: [""]
     resources: [pods]
-    verbs: [patch]
+    verbs: [patch, delete]
   # A cluster that is older than this Role was installed when the chart's class was always the default.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [roles]
@@ -2075,7 +2076,8 @@ spec:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: node}
   updateStrategy:
     type: RollingUpdate
-    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
+    # With a surge, the controllers decide when each new pod starts, and whether the old one stops first.
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   minReadySeconds: 10
   template:
     metadata:
@@ -2097,6 +2099,7 @@ spec:
       dnsPolicy: ClusterFirstWithHostNet
       # The daemon stops within seconds, unless it has to wait for an unmount or a file system check of up to ten minutes.
       terminationGracePeriodSeconds: 660
+      # A new pod waits until the controllers have labelled it and the old one, or that is gone. No eviction could change that.
       affinity:
         nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -2114,6 +2117,16 @@ spec:
                 operator: NotIn
                 values:
                 - virtual-kubelet
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+          - labelSelector:
+              matchExpressions:
+              - key: ashlar.io/overlap
+                operator: DoesNotExist
+              matchLabels:
+                app.kubernetes.io/component: node
+                app.kubernetes.io/name: ashlar
+            topologyKey: kubernetes.io/hostname
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
@@ -2143,6 +2156,7 @@ spec:
             - --timing=default
             - --resync-rate=0
           env:
+            - {name: ASHLAR_TAKE_OVER, value: /tmp/started}
             - {name: ASHLAR_CACHE_DIR, value: /var/lib/ashlar/cache}
             - {name: ASHLAR_MAP_CACHE, value: auto}
             - {name: ASHLAR_FRONT_END, value: auto}
@@ -2155,10 +2169,11 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: HOST_IP
               valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+          # On the host network, only the scheduler reads hostIP. The daemon listens on the node's address.
           ports:
-            - {name: http, containerPort: 7435, hostPort: 7435}
-            - {name: agent, containerPort: 7433, hostPort: 7433}
-            - {name: replication, containerPort: 7434, hostPort: 7434}
+            - {name: http, containerPort: 7435, hostPort: 7435, hostIP: 127.177.2.119}
+            - {name: agent, containerPort: 7433, hostPort: 7433, hostIP: 127.177.2.119}
+            - {name: replication, containerPort: 7434, hostPort: 7434, hostIP: 127.177.2.119}
           # For mounts, block devices, kernel modules and io_uring.
           securityContext:
             privileged: true
@@ -2166,9 +2181,10 @@ spec:
           # A first start waits for a controller, and for its certificate.
           # A restart would not shorten a long log replay. The sidecar's probe needs the CSI socket, which opens last.
           startupProbe:
-            httpGet: {path: "/healthz?starting=ok", port: http}
+            # The predecessor would answer on the port.
+            exec: {command: [test, -e, /tmp/started]}
             periodSeconds: 2
-            failureThreshold: 300
+            failureThreshold: 3000
           # With the sidecar it is this container that is started anew, if the CSI socket does not answer.
           livenessProbe:
             httpGet: {path: "/healthz?starting=ok", port: http}
@@ -2180,6 +2196,8 @@ spec:
           readinessProbe:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 3
+            # The rollout would delete an old pod that its successor makes unready, and go on to the next node.
+            failureThreshold: 1000000
           resources:
             requests:
               cpu: 250m
@@ -2750,9 +2768,9 @@ spec:
   validations:
     - expression: 'request.operation != "UPDATE" || [object, oldObject].all(pod, pod.metadata.?annotations.orValue({}).all(key, (key == "cluster-autoscaler.kubernetes.io/enable-ds-eviction" && request.namespace == "ashlar") || object.metadata.?annotations[?key] == oldObject.metadata.?annotations[?key]))'
       message: the Ashlar controller may not change metadata.annotations
-    - expression: 'request.operation != "DELETE" || oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral)) || (request.namespace == "ashlar" && oldObject.metadata.?labels[?"app.kubernetes.io/name"].orValue("") == "ashlar" && oldObject.metadata.?labels[?"app.kubernetes.io/component"].orValue("") == "controller")'
-      message: the Ashlar controller may delete only pods that use a claim, and other controllers
-    - expression: 'request.operation != "UPDATE" || [object, oldObject].all(pod, pod.metadata.?labels.orValue({}).all(key, key in ["ashlar.io/post-snapshot-due", "pod-template-generation"] || object.metadata.?labels[?key] == oldObject.metadata.?labels[?key]))'
+    - expression: 'request.operation != "DELETE" || oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral)) || (request.namespace == "ashlar" && oldObject.metadata.?labels[?"app.kubernetes.io/name"].orValue("") == "ashlar" && oldObject.metadata.?labels[?"app.kubernetes.io/component"].orValue("") in ["controller", "node"])'
+      message: the Ashlar controller may delete only pods that use a claim, other controllers and node daemons
+    - expression: 'request.operation != "UPDATE" || [object, oldObject].all(pod, pod.metadata.?labels.orValue({}).all(key, key in ["ashlar.io/post-snapshot-due", "ashlar.io/overlap", "pod-template-generation"] || object.metadata.?labels[?key] == oldObject.metadata.?labels[?key]))'
       message: the Ashlar controller may change only its own labels of a pod
     - expression: request.operation != "UPDATE" || object.?spec == oldObject.?spec
       message: the Ashlar controller may not change spec
@@ -3249,7 +3267,7 @@ spec:
       reason: Forbidden
 ---
 # Source: ashlar/templates/upgrade-rbac.yaml
-# This namespace has privileged pods, so the right to patch pods is narrowed to that label, and to the annotation
+# This namespace has privileged pods, so the right to patch pods is narrowed to those labels, and to the annotation
 # that keeps Cluster Autoscaler from evicting them.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -3280,9 +3298,9 @@ spec:
         [object, oldObject].all(pod, pod.metadata.?annotations.orValue({}).all(key,
         key == "cluster-autoscaler.kubernetes.io/enable-ds-eviction" ||
         object.metadata.?annotations[?key] == oldObject.metadata.?annotations[?key])) &&
-        variables.before.all(key, key in variables.after) &&
-        variables.after.all(key, key == "pod-template-generation" || variables.before[?key] == variables.after[?key])
-      message: the Ashlar controller may change only the label pod-template-generation and the annotation enable-ds-eviction of a pod
+        variables.before.all(key, key in variables.after || key == "ashlar.io/overlap") &&
+        variables.after.all(key, key in ["pod-template-generation", "ashlar.io/overlap"] || variables.before[?key] == variables.after[?key])
+      message: the Ashlar controller may change only the labels pod-template-generation and ashlar.io/overlap, and the annotation enable-ds-eviction of a pod
 ---
 # Source: ashlar/templates/controller-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1

@@ -82,7 +82,7 @@ node:
   frontEnd: auto
   dataLoops: auto
   fairScheduling: true
-  overlapUpgrades: false
+  overlapUpgrades: true
   busyPolling: true
   modulesDir: /lib/modules
   udevRules: true

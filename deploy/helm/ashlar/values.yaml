@@ -142,8 +142,8 @@ node:
   dataLoops: auto
   # Limit the queue depth of volumes that slow others on their node down.
   fairScheduling: true
-  # Start a node's new daemon beside the old one. Read docs/guides/upgrade.md#shorten-the-stall first.
-  overlapUpgrades: false
+  # Start a node's new daemon beside the old one, where both fit. See docs/guides/upgrade.md#shorten-the-stall.
+  overlapUpgrades: true
   # Poll for up to 100 microseconds between requests. Lowers latency, but a busy data loop then uses a full core.
   busyPolling: true
   # The host's kernel modules, from which the daemon loads nbd or ublk_drv. Empty: you load them yourself.

@@ -19,19 +19,14 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
-{{- /* Whether the next rollout starts each node's new pod beside the old one: "true" or "false". */}}
-{{- define "ashlar.surges" -}}
-{{- $overlap := toString .Values.node.overlapUpgrades }}
-{{- $surges := eq $overlap "always" }}
-{{- if ne $overlap "false" }}
-{{- /* Only pods that have the value can hand over, and stay ready while their successor waits for a resync. */}}
-{{- with lookup "apps/v1" "DaemonSet" .Release.Namespace "ashlar-node" }}
-{{- $finished := eq (int .status.updatedNumberScheduled) (int .status.desiredNumberScheduled) }}
-{{- $surging := ne (toString (dig "updateStrategy" "rollingUpdate" "maxSurge" 0 .spec)) "0" }}
-{{- $surges = and (contains "ASHLAR_TAKE_OVER" (toJson .spec.template)) (or $finished $surging) }}
-{{- end }}
-{{- end }}
-{{- $surges }}
+{{- /*
+Whether rollouts start a node's new pod beside the old one: "true" or "false". Two of either sidecar would collide, and
+Kubernetes 1.34 would be slow to retry a pod that has a second required anti-affinity.
+*/}}
+{{- define "ashlar.overlaps" -}}
+{{- $node := .Values.node }}
+{{- $avoidsPods := dig "podAntiAffinity" "requiredDuringSchedulingIgnoredDuringExecution" list ($node.affinity | default dict) }}
+{{- not (or (eq (toString $node.overlapUpgrades) "false") $node.registrar.enabled $node.livenessProbe.enabled $avoidsPods) }}
 {{- end }}
 
 {{- define "ashlar.image" -}}
@@ -74,6 +69,10 @@ nodeAffinity:
 {{- /* Puts a DaemonSet's pods where the node daemons run. */}}
 {{- define "ashlar.onStorageNodes" -}}
 affinity: {{- include "ashlar.affinity" (dict "root" . "affinity" .Values.node.affinity) | nindent 2 }}
+{{ include "ashlar.storageNodeSelector" . }}
+{{- end }}
+
+{{- define "ashlar.storageNodeSelector" -}}
 nodeSelector:
   kubernetes.io/os: linux
   {{- with .Values.node.nodeSelector }}

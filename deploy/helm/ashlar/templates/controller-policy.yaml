@@ -49,12 +49,12 @@ pods:
         oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral)) ||
         (request.namespace == {{ quote .Release.Namespace }} &&
         oldObject.metadata.?labels[?"app.kubernetes.io/name"].orValue("") == "ashlar" &&
-        oldObject.metadata.?labels[?"app.kubernetes.io/component"].orValue("") == "controller")
-      message: the Ashlar controller may delete only pods that use a claim, and other controllers
+        oldObject.metadata.?labels[?"app.kubernetes.io/component"].orValue("") in ["controller", "node"])
+      message: the Ashlar controller may delete only pods that use a claim, other controllers and node daemons
     - expression: >-
         request.operation != "UPDATE" ||
         [object, oldObject].all(pod, pod.metadata.?labels.orValue({}).all(key,
-        key in ["ashlar.io/post-snapshot-due", "pod-template-generation"] ||
+        key in ["ashlar.io/post-snapshot-due", "ashlar.io/overlap", "pod-template-generation"] ||
         object.metadata.?labels[?key] == oldObject.metadata.?labels[?key]))
       message: the Ashlar controller may change only its own labels of a pod
 pod-status:

@@ -2,8 +2,6 @@
 {{- /*
 The kubelet pulls a new pod's image only after the old pod has stopped, and the node's volumes would stall meanwhile. These
 hooks pull it first, and record its start-up cache. A Job waits for the pods, and skips nodes that are down.
-Before an overlapping rollout, the pods also request what a second node pod will. That one is critical, so the scheduler
-would evict applications for it. These evict nothing, and the Job refuses the upgrade if one does not fit.
 */}}
 {{- $wanted := toString .Values.imagePrePull.enabled }}
 {{- if and .Release.IsUpgrade (eq $wanted "auto") }}
@@ -11,8 +9,7 @@ would evict applications for it. These evict nothing, and the Job refuses the up
 {{- $wanted = ne (first .spec.template.spec.containers).image $.Values.image.name | toString }}
 {{- end }}
 {{- end }}
-{{- $surges := eq (include "ashlar.surges" .) "true" }}
-{{- if or (eq $wanted "true") $surges }}
+{{- if eq $wanted "true" }}
 {{- /* The hooks have their own account, because Argo CD also runs them before the first installation. */}}
 {{- $rules := dict
   "Role" (list
@@ -20,21 +17,6 @@ would evict applications for it. These evict nothing, and the Job refuses the up
     (dict "apiGroups" (list "security.openshift.io") "resources" (list "securitycontextconstraints") "resourceNames" (list "nonroot-v2" "privileged") "verbs" (list "use")))
   "ClusterRole" (list (dict "apiGroups" (list "") "resources" (list "nodes") "verbs" (list "get"))) }}
 {{- include "ashlar.hookAccount" (dict "root" . "name" "ashlar-image-pre-pull" "hook" "pre-upgrade" "rules" $rules) }}
-{{- if $surges }}
----
-# The lowest priority, so that a pod which outlasts the hook gives way to the node pod.
-apiVersion: scheduling.k8s.io/v1
-kind: PriorityClass
-metadata:
-  name: ashlar-image-pre-pull
-  labels: {{- include "ashlar.labels" . | nindent 4 }}
-  annotations:
-    helm.sh/hook: pre-upgrade
-    helm.sh/hook-weight: "-1"
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-value: -1000000000
-preemptionPolicy: Never
-{{- end }}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -57,13 +39,9 @@ spec:
       serviceAccountName: ashlar-image-pre-pull
       automountServiceAccountToken: false
       {{- include "ashlar.pullSecrets" . | nindent 6 }}
-      {{- if $surges }}
-      priorityClassName: ashlar-image-pre-pull
-      {{- end }}
       terminationGracePeriodSeconds: 0
       securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
       {{- include "ashlar.onStorageNodes" . | nindent 6 }}
-      {{- if eq $wanted "true" }}
       initContainers:
         - name: record
           {{- include "ashlar.image" . | nindent 10 }}
@@ -88,15 +66,11 @@ spec:
         - name: identity
           configMap: {name: ashlar-ca, optional: true}
         - {name: tmp, emptyDir: {}}
-      {{- end }}
       containers:
         - name: pull
           {{- include "ashlar.image" . | nindent 10 }}
           command: [sleep, infinity]
           {{- include "ashlar.unprivileged" . | nindent 10 }}
-          {{- if $surges }}
-          resources: {{- toYaml .Values.node.resources | nindent 12 }}
-          {{- end }}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -111,8 +85,6 @@ metadata:
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 3
-  podFailurePolicy:
-    rules: [{action: FailJob, onExitCodes: {operator: In, values: [3]}}]
   # Helm leaves a hook behind when it times out.
   activeDeadlineSeconds: 3600
   ttlSecondsAfterFinished: 3600
@@ -143,9 +115,6 @@ spec:
               exec ../jre/bin/java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData
               -cp "$(tr '\n' : <controller.classpath)" io.ashlar.controller.kubernetes.PrePullMain "$0" "$@"
             - {{ quote .Release.Namespace }}
-            {{- if $surges }}
-            - --require-fit
-            {{- end }}
           {{- include "ashlar.unprivileged" . | nindent 10 }}
           resources:
             requests: {cpu: 100m, memory: 128Mi}

@@ -14,18 +14,13 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: {{ . }}}
   podMetricsEndpoints:
-    {{- $portless := and (eq . "node") (ne (toString $.Values.node.overlapUpgrades) "false") }}
-    - {{ ternary "path: /metrics" "port: http" $portless }}
+    - port: http
       interval: {{ $monitoring.podMonitors.interval }}
       # Keeps the claim's namespace, which the pod's would replace.
       honorLabels: true
       {{- if eq . "node" }}
       relabelings:
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: node}
-        {{- if $portless }}
-        - {action: replace, sourceLabels: [__meta_kubernetes_pod_ip], regex: "([^:]*)", replacement: "$1:{{ $.Values.node.httpPort }}", targetLabel: __address__}
-        - {action: replace, sourceLabels: [__meta_kubernetes_pod_ip], regex: "(.*:.*)", replacement: "[$1]:{{ $.Values.node.httpPort }}", targetLabel: __address__}
-        {{- end }}
       {{- end }}
       {{- with $monitoring.podMonitors.metricRelabelings }}
       metricRelabelings: {{- toYaml . | nindent 8 }}

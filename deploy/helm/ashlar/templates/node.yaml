@@ -1,10 +1,5 @@
 {{- include "ashlar.completeValues" . -}}
-{{- $overlaps := ne (toString .Values.node.overlapUpgrades) "false" }}
-{{- $surges := eq (include "ashlar.surges" .) "true" }}
-{{- if and $overlaps (or .Values.node.registrar.enabled .Values.node.livenessProbe.enabled) }}
-{{- fail "node.overlapUpgrades needs node.registrar.enabled=false and node.livenessProbe.enabled=false: two of each would collide." }}
-{{- end }}
-{{- $http := ternary (toString .Values.node.httpPort) "http" $overlaps -}}
+{{- $overlaps := eq (include "ashlar.overlaps" .) "true" -}}
 # May do nothing in the API: its token only proves to the controllers which node it is on.
 apiVersion: v1
 kind: ServiceAccount
@@ -28,9 +23,17 @@ spec:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: node}
   updateStrategy:
     type: RollingUpdate
-    rollingUpdate: {{ ternary "{maxSurge: 1, maxUnavailable: 0}" "{maxSurge: 0, maxUnavailable: 1}" $surges }}
+    # With a surge, the controllers decide when each new pod starts, and whether the old one stops first.
+    rollingUpdate: {{ ternary "{maxSurge: 1, maxUnavailable: 0}" "{maxSurge: 0, maxUnavailable: 1}" $overlaps }}
   minReadySeconds: 10
   template:
+    {{- /* Each revision of the pod claims its ports on a loopback address of its own, so that two revisions fit on a node. */}}
+    {{- $pod := include "ashlar.nodePod" . }}
+    {{- $hash := printf "0x%s" (sha256sum $pod | trunc 6) | int64 }}
+    {{- $pod | replace "REVISION_ADDRESS" (printf "127.%d.%d.%d" (div $hash 65536) (mod (div $hash 256) 256) (mod $hash 256)) }}
+
+{{- define "ashlar.nodePod" }}
+{{- $overlaps := eq (include "ashlar.overlaps" .) "true" }}
     metadata: {{- include "ashlar.podMetadata" (dict "root" . "component" "node" "values" .Values.node) | nindent 6 }}
     spec:
       serviceAccountName: ashlar-node
@@ -42,7 +45,16 @@ spec:
       dnsPolicy: ClusterFirstWithHostNet
       # The daemon stops within seconds, unless it has to wait for an unmount or a file system check of up to ten minutes.
       terminationGracePeriodSeconds: 660
-      {{- include "ashlar.onStorageNodes" . | nindent 6 }}
+      {{- $affinity := deepCopy (.Values.node.affinity | default dict) }}
+      {{- if $overlaps }}
+      # A new pod waits until the controllers have labelled it and the old one, or that is gone. No eviction could change that.
+      {{- $term := fromYaml `{topologyKey: kubernetes.io/hostname, labelSelector: {
+        matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: node},
+        matchExpressions: [{key: ashlar.io/overlap, operator: DoesNotExist}]}}` }}
+      {{- $_ := set $affinity "podAntiAffinity" (set ($affinity.podAntiAffinity | default dict) "requiredDuringSchedulingIgnoredDuringExecution" (list $term)) }}
+      {{- end }}
+      affinity: {{- include "ashlar.affinity" (dict "root" . "affinity" $affinity) | nindent 8 }}
+      {{- include "ashlar.storageNodeSelector" . | nindent 6 }}
       containers:
         - name: node
           {{- include "ashlar.image" . | nindent 10 }}
@@ -128,12 +140,14 @@ spec:
             {{- with .Values.node.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- if not $overlaps }}
-          ports:
-            - {name: http, containerPort: {{ .Values.node.httpPort }}, hostPort: {{ .Values.node.httpPort }}}
-            - {name: agent, containerPort: {{ .Values.node.agentPort }}, hostPort: {{ .Values.node.agentPort }}}
-            - {name: replication, containerPort: {{ .Values.node.replicationPort }}, hostPort: {{ .Values.node.replicationPort }}}
+          {{- $address := ternary ", hostIP: REVISION_ADDRESS" "" $overlaps }}
+          {{- if $overlaps }}
+          # On the host network, only the scheduler reads hostIP. The daemon listens on the node's address.
           {{- end }}
+          ports:
+            - {name: http, containerPort: {{ .Values.node.httpPort }}, hostPort: {{ .Values.node.httpPort }}{{ $address }}}
+            - {name: agent, containerPort: {{ .Values.node.agentPort }}, hostPort: {{ .Values.node.agentPort }}{{ $address }}}
+            - {name: replication, containerPort: {{ .Values.node.replicationPort }}, hostPort: {{ .Values.node.replicationPort }}{{ $address }}}
           # For mounts, block devices, kernel modules and io_uring.
           securityContext:
             privileged: true
@@ -151,14 +165,14 @@ spec:
             failureThreshold: {{ ternary 3000 300 $overlaps }}
           # With the sidecar it is this container that is started anew, if the CSI socket does not answer.
           livenessProbe:
-            httpGet: {path: "/healthz?starting=ok", port: {{ if .Values.node.livenessProbe.enabled }}{{ .Values.node.livenessProbe.port }}{{ else }}{{ $http }}{{ end }}}
+            httpGet: {path: "/healthz?starting=ok", port: {{ if .Values.node.livenessProbe.enabled }}{{ .Values.node.livenessProbe.port }}{{ else }}http{{ end }}}
             periodSeconds: 10
             # A daemon that is short of CPU is slow to respond, and a restart would stall all its volumes.
             timeoutSeconds: 15
             failureThreshold: 6
           # Ready once replicas have resynced, so that a rollout never stops the last in-sync one.
           readinessProbe:
-            httpGet: {path: /readyz, port: {{ $http }}}
+            httpGet: {path: /readyz, port: http}
             periodSeconds: 3
             {{- if $overlaps }}
             # The rollout would delete an old pod that its successor makes unready, and go on to the next node.
@@ -261,3 +275,4 @@ spec:
         - name: registry
           hostPath: {path: {{ .Values.node.kubeletDir }}/plugins_registry, type: Directory}
         {{- end }}
+{{- end }}

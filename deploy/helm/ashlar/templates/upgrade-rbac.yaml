@@ -11,9 +11,10 @@ rules:
   - apiGroups: [apps]
     resources: [daemonsets]
     verbs: [list]
+  # In a rollout, they also label a node's two pods, or delete the old one if both do not fit.
   - apiGroups: [""]
     resources: [pods]
-    verbs: [patch]
+    verbs: [patch, delete]
   # A cluster that is older than this Role was installed when the chart's class was always the default.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [roles]
@@ -31,7 +32,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-upgrade}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: {{ .Release.Namespace }}}
 ---
-# This namespace has privileged pods, so the right to patch pods is narrowed to that label, and to the annotation
+# This namespace has privileged pods, so the right to patch pods is narrowed to those labels, and to the annotation
 # that keeps Cluster Autoscaler from evicting them.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -58,9 +59,9 @@ spec:
         [object, oldObject].all(pod, pod.metadata.?annotations.orValue({}).all(key,
         key == "cluster-autoscaler.kubernetes.io/enable-ds-eviction" ||
         object.metadata.?annotations[?key] == oldObject.metadata.?annotations[?key])) &&
-        variables.before.all(key, key in variables.after) &&
-        variables.after.all(key, key == "pod-template-generation" || variables.before[?key] == variables.after[?key])
-      message: the Ashlar controller may change only the label pod-template-generation and the annotation enable-ds-eviction of a pod
+        variables.before.all(key, key in variables.after || key == "ashlar.io/overlap") &&
+        variables.after.all(key, key in ["pod-template-generation", "ashlar.io/overlap"] || variables.before[?key] == variables.after[?key])
+      message: the Ashlar controller may change only the labels pod-template-generation and ashlar.io/overlap, and the annotation enable-ds-eviction of a pod
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

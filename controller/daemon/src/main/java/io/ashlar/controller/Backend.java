@@ -3,6 +3,7 @@ package io.ashlar.controller;
 import io.ashlar.controller.directory.VolumeHealthView;
 import io.ashlar.controller.directory.trust.TrustStore;
 import io.ashlar.controller.kubernetes.ControllerSpread;
+import io.ashlar.controller.kubernetes.NodeRollout;
 import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.kubernetes.admission.ReplicaLocations;
 import io.ashlar.controller.metadata.ClusterStore;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Where a controller keeps what it shares with others, and what it can ask there. */
@@ -77,6 +80,12 @@ interface Backend extends AutoCloseable {
   }
 
   default Optional<ControllerSpread> controllerSpread(Clock clock) {
+    return Optional.empty();
+  }
+
+  /** Paces the orchestrator's rollouts of the node daemons. The functions take a node's name. */
+  default Optional<NodeRollout> nodeRollout(
+      Function<String, Optional<String>> reasonToWaitFor, Predicate<String> hasStalledDisk) {
     return Optional.empty();
   }
 

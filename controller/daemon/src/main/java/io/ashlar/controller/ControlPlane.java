@@ -169,7 +169,8 @@ final class ControlPlane {
     BackupRecords catalog = parts.add(new BackupRecords(store, features::reached));
     integrations =
         parts.add(
-            new IntegrationTasks(config, backend, cluster, catalog, leader::leads, dependencies));
+            new IntegrationTasks(
+                config, backend, cluster, catalog, tasks.rollouts(), leader::leads, dependencies));
     keys = integrations.keys();
     volumesService = new VolumesService(metadata.volumes, nodes, storeClock, keys.cluster());
     TrashPolicy trash = new TrashPolicy(config.automation().keepDeleted(), backend.claimObjects());

@@ -3,6 +3,7 @@ package io.ashlar.controller;
 import io.ashlar.controller.cluster.Cluster;
 import io.ashlar.controller.directory.trust.Authorities;
 import io.ashlar.controller.kubernetes.ControllerSpread;
+import io.ashlar.controller.kubernetes.NodeRollout;
 import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.kubernetes.admission.ReplicaLocations;
 import io.ashlar.controller.metadata.keys.ClusterKey;
@@ -14,6 +15,7 @@ import io.ashlar.controller.protection.repository.BackupRecords;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.status.ControllerFindings;
 import io.ashlar.controller.status.Finding;
+import io.ashlar.controller.status.health.RolloutGate;
 import io.ashlar.controller.status.usage.UsageService;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.KeySources;
@@ -47,6 +49,7 @@ final class IntegrationTasks implements AutoCloseable {
       Backend backend,
       Cluster cluster,
       BackupRecords catalog,
+      RolloutGate rollouts,
       BooleanSupplier leads,
       Dependencies dependencies) {
     periodic = new Periodic(cluster.platform());
@@ -62,6 +65,13 @@ final class IntegrationTasks implements AutoCloseable {
             "controller-spread",
             () -> it.step(mayDelete.getAsBoolean())));
     placement.ifPresent(it -> it.server().guardDaemons(node -> hasStalledDisk(cluster, node)));
+    backend
+        .nodeRollout(
+            node -> rollouts.reasonToWaitFor(new NodeId(node)),
+            node -> hasStalledDisk(cluster, node))
+        .ifPresent(it ->
+            periodic.every(
+                NodeRollout.INTERVAL, "node-rollout", () -> it.step(leads.getAsBoolean())));
     Optional<ClusterKeyStore> keyStore =
         wanted.clusterKeySecret().flatMap(backend::clusterKeyStore);
     keys =

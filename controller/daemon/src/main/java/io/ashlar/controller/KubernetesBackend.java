@@ -11,6 +11,7 @@ import io.ashlar.controller.kubernetes.DefaultClass;
 import io.ashlar.controller.kubernetes.KubernetesAuthenticator;
 import io.ashlar.controller.kubernetes.KubernetesOrchestrator;
 import io.ashlar.controller.kubernetes.NamedSecrets;
+import io.ashlar.controller.kubernetes.NodeRollout;
 import io.ashlar.controller.kubernetes.PersistentVolumeClaims;
 import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.kubernetes.PodsByClaim;
@@ -44,6 +45,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -162,6 +165,13 @@ final class KubernetesBackend implements Backend {
     return Map.of(
         "default-class", new DefaultClass(client, config.namespace())::decide,
         "retained-pods", new RetainedPods(client, config.namespace())::markUpToDate);
+  }
+
+  @Override
+  public Optional<NodeRollout> nodeRollout(
+      Function<String, Optional<String>> reasonToWaitFor, Predicate<String> hasStalledDisk) {
+    return Optional.of(
+        new NodeRollout(client, config.namespace(), reasonToWaitFor, hasStalledDisk));
   }
 
   @Override

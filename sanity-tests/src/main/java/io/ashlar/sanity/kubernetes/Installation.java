@@ -108,6 +108,10 @@ final class Installation {
         "the old controllers have stopped",
         READY_SECONDS,
         () -> kube.pods("app.kubernetes.io/component=controller").size() == 2);
+    kube.await(
+        "the old node pods have stopped",
+        READY_SECONDS,
+        () -> kube.pods("app.kubernetes.io/component=node").size() == nodeCount());
     awaitReady();
   }
 

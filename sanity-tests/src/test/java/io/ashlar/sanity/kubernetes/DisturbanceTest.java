@@ -137,7 +137,8 @@ final class DisturbanceTest extends KubernetesScenario {
           volumes: [{name: data, persistentVolumeClaim: {claimName: %s}}]
         """
             .formatted(writer.node(), writer.name()));
-    installation.beginUpgrade("node.resyncRate=1M");
+    // With an overlap, the replicas would miss too little for a resync to last.
+    installation.beginUpgrade("node.resyncRate=1M,node.overlapUpgrades=false");
     installation.awaitRollout();
     kube.kubectl("delete", "pod", "bulk");
     for (Writer each : writers) {

@@ -42,8 +42,8 @@ final class KubernetesGapsBenchmark extends KubernetesScenario {
     report(
         "an upgrade from the last release",
         () -> rollOut("featureLevelSoak=0s,node.extraEnv=null"));
-    report("a rollout that turns the overlap on", () -> rollOut("node.overlapUpgrades=true"));
-    report("an overlapping rollout", () -> rollOut("node.podAnnotations.rollout=third"));
+    report("a rollout", () -> rollOut("node.podAnnotations.rollout=second"));
+    report("a rollout that does not overlap", () -> rollOut("node.overlapUpgrades=false"));
     for (Writer writer : writers) {
       writer.verifyNoError();
     }

@@ -99,7 +99,7 @@ final class KubernetesEvents implements Events.Sink, AutoCloseable {
       Pending pending = each.next();
       ObjectReference subject = pending.subject().apply(claims);
       if (subject != null) {
-        if (!send(event(subject, pending))) {
+        if (!send(event(subject, pending.notice(), pending.at()))) {
           return;
         }
         each.remove();
@@ -118,9 +118,8 @@ final class KubernetesEvents implements Events.Sink, AutoCloseable {
     }
   }
 
-  private static Event event(ObjectReference subject, Pending pending) {
-    Notice notice = pending.notice();
-    String time = pending.at().truncatedTo(ChronoUnit.SECONDS).toString();
+  static Event event(ObjectReference subject, Notice notice, Instant at) {
+    String time = at.truncatedTo(ChronoUnit.SECONDS).toString();
     return new EventBuilder()
         .withNewMetadata()
         .withGenerateName("ashlar-")

@@ -85,6 +85,12 @@ final class Pods {
             Instant.parse(since).toEpochMilli()));
   }
 
+  static boolean isUnschedulable(Pod pod) {
+    return pod.getSpec().getNodeName() == null
+        && pod.getStatus().getConditions().stream()
+            .anyMatch(it -> "Unschedulable".equals(it.getReason()));
+  }
+
   static boolean hasTerminated(Pod pod) {
     String phase = pod.getStatus().getPhase();
     return "Succeeded".equals(phase) || "Failed".equals(phase);

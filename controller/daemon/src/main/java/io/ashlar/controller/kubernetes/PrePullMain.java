@@ -13,27 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The chart's pre-upgrade Job: {@code PrePullMain NAMESPACE [--require-fit]} waits until the
- * pre-pull pods have their image. Nodes that are down do not hold up the upgrade. A node that is
- * too full for its pod is skipped too, or with the option refuses the upgrade.
+ * The chart's pre-upgrade Job: {@code PrePullMain NAMESPACE} waits until the pre-pull pods have
+ * their image. Nodes that are down do not hold up the upgrade. A node that is too full for its pod
+ * is skipped too.
  */
 final class PrePullMain {
   private static final Logger log = LoggerFactory.getLogger(PrePullMain.class);
   private static final Duration POLL = Duration.ofSeconds(2);
 
-  /** The scheduler retries a pod within ten seconds after another one has left its node. */
-  private static final int POLLS_BEFORE_REFUSAL = 8;
-
-  /** The Job's failure policy does not retry it. */
-  private static final int EXIT_REFUSED = 3;
-
   private PrePullMain() {}
 
   public static void main(String[] args) throws InterruptedException {
     try (KubernetesClient client = KubernetesClients.open()) {
-      boolean requireFit = List.of(args).contains("--require-fit");
       int podsBefore = 0;
-      int pollsWithoutFit = 0;
       String reported = "";
       while (true) {
         Optional<String> obstacle;
@@ -54,13 +46,6 @@ final class PrePullMain {
                       .findFirst()
                       .map(PrePullMain::describe);
           podsBefore = pods.size();
-          List<String> full = requireFit ? fullNodes(pods, it -> isReady(client, it)) : List.of();
-          pollsWithoutFit = full.isEmpty() ? 0 : pollsWithoutFit + 1;
-          if (pollsWithoutFit == POLLS_BEFORE_REFUSAL) {
-            refuse(full);
-          } else if (!full.isEmpty()) {
-            obstacle = Optional.of("a second node pod does not fit on " + String.join(", ", full));
-          }
         } catch (KubernetesClientException failed) {
           obstacle = Optional.of(failed.toString());
         }
@@ -76,49 +61,10 @@ final class PrePullMain {
     }
   }
 
-  private static void refuse(List<String> fullNodes) {
-    log.error(
-        "The upgrade is refused, and nothing has changed: a second node pod does not fit on {}, so"
-            + " the scheduler would evict other pods. Free the requests of node.resources there, or"
-            + " upgrade with node.overlapUpgrades=false.",
-        String.join(", ", fullNodes));
-    System.exit(EXIT_REFUSED);
-  }
-
-  /** The ready nodes whose pod the scheduler has rejected. */
-  private static List<String> fullNodes(List<Pod> pods, Predicate<String> nodeIsReady) {
-    return pods.stream()
-        .filter(PrePullMain::isUnschedulable)
-        .map(PrePullMain::targetNode)
-        .filter(nodeIsReady)
-        .sorted()
-        .toList();
-  }
-
-  private static boolean isUnschedulable(Pod pod) {
-    return pod.getSpec().getNodeName() == null
-        && pod.getStatus().getConditions().stream()
-            .anyMatch(it -> "Unschedulable".equals(it.getReason()));
-  }
-
-  /** The DaemonSet controller replaces the required terms with one that names the node. */
-  private static String targetNode(Pod pod) {
-    return pod.getSpec()
-        .getAffinity()
-        .getNodeAffinity()
-        .getRequiredDuringSchedulingIgnoredDuringExecution()
-        .getNodeSelectorTerms()
-        .getFirst()
-        .getMatchFields()
-        .getFirst()
-        .getValues()
-        .getFirst();
-  }
-
   static boolean isPulling(Pod pod, Predicate<String> nodeIsReady) {
     String node = pod.getSpec().getNodeName();
     if (node == null) {
-      return !isUnschedulable(pod);
+      return !Pods.isUnschedulable(pod);
     }
     return !"Failed".equals(pod.getStatus().getPhase())
         && pod.getStatus().getContainerStatuses().stream()

@@ -80,6 +80,20 @@ public final class RolloutGate {
     return current ? verdict.reason() : Optional.of("the controller is checking the replicas");
   }
 
+  /**
+   * Why a rollout may not stop another node now, on account of this one. Unlike a pod's readiness,
+   * this is not latched. Any thread; does not block.
+   */
+  public Optional<String> reasonToWaitFor(NodeId node) {
+    if (cluster.nodes().find(node).isEmpty()) {
+      return Optional.empty(); // it has been removed, and holds nothing
+    }
+    if (!cluster.nodes().isReachable(node)) {
+      return Optional.of("node %s is unreachable".formatted(node));
+    }
+    return notReadyReason(node);
+  }
+
   public void step() {
     Map<Long, Wait> pending = new HashMap<>();
     Map<NodeId, String> reasons = new HashMap<>();

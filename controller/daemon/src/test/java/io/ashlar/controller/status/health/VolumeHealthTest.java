@@ -122,6 +122,15 @@ final class VolumeHealthTest {
   }
 
   @Test
+  void aRolloutWaitsForANodeThatIsDownUntilItIsRemoved() {
+    run(1, 2, 3);
+    assertThat(rollouts.reasonToWaitFor(node(3))).isEmpty();
+    run(1, 2);
+    assertThat(rollouts.reasonToWaitFor(node(3))).contains("node n3 is unreachable");
+    assertThat(rollouts.reasonToWaitFor(node(9))).isEmpty();
+  }
+
+  @Test
   void aVolumeWithoutASourceDoesNotHoldARollout() {
     bench.setState(2, ReplicaState.OUTDATED);
     run(2, 3);
