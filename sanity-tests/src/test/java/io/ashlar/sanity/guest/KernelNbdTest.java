@@ -18,11 +18,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * A node as most users have it: the kernel's NBD driver, and many data loops. It runs in User-Mode
@@ -35,7 +37,8 @@ import org.junit.jupiter.api.TestMethodOrder;
     tier = Tier.CI,
     tools = "user-mode",
     covers = {FRONT_ENDS, FAILOVER, UPGRADES},
-    paths = "^sanity-tests/guest/")
+    paths = "^sanity-tests/guest/",
+    full = "nbd.rollback=true")
 final class KernelNbdTest {
   private static final String NODE = "node3";
   private static final String FLAGS = "--data-loops=8";
@@ -74,22 +77,54 @@ final class KernelNbdTest {
     cluster.awaitReplicas(volume.id(), "node1", "node2", NODE);
   }
 
+  /** First, because the next test lets the feature level rise. */
+  @Order(0)
+  @Test
+  @EnabledIfSystemProperty(named = "nbd.rollback", matches = "true")
+  void devicesInUseLastThroughAnUpgradeAndItsRollback() throws Exception {
+    Release release = Release.latest();
+    try (GuestVolume files = replicated(EXT4, 128);
+        GuestVolume raw = replicated(BLOCK, 64);
+        var _ = new VerifiedLoad(guest, files.path().resolve("load"));
+        var _ = new VerifiedLoad(guest, raw.path())) {
+      cluster.upgrade("controller", TOP, "--max-feature-level=" + release.featureLevel());
+      replaceNodes(TOP, files, raw);
+
+      // The release also takes over a device that only the new version has set up.
+      try (GuestVolume added = replicated(BLOCK, 64);
+          var _ = new VerifiedLoad(guest, added.path())) {
+        cluster.upgrade("controller", release.tree());
+        replaceNodes(release.tree(), files, raw, added);
+      }
+    }
+  }
+
+  /** Replaces each node's daemon while the volumes have requests in flight. */
+  private static void replaceNodes(Path tree, GuestVolume... volumes) throws Exception {
+    for (String name : List.of(NODE, "node1", "node2")) {
+      for (GuestVolume volume : volumes) {
+        guest.run(VerifiedLoad.untilInFlight(volume.sysfs()));
+      }
+      if (name.equals(NODE)) {
+        node.upgrade(tree, FLAGS);
+        assertThat(guest.run("tr '\\0' ' ' </proc/$1/cmdline", node.daemonPid()))
+            .contains(tree + "/target/guest/");
+      } else {
+        cluster.upgrade(name, tree);
+      }
+      Stream.of(volumes).forEach(KernelNbdTest::awaitHealthy);
+    }
+  }
+
   @Order(1)
   @Test
   void aFileSystemLastsThroughAnUpgradeACrashAndAnExpansion() throws Exception {
     try (GuestVolume volume = replicated(EXT4, 128);
         var _ = new VerifiedLoad(guest, volume.path().resolve("load"))) {
-      String busy = VerifiedLoad.untilInFlight(volume.sysfs());
       cluster.upgrade("controller", TOP);
-      guest.run(busy);
-      node.upgrade(TOP, FLAGS);
-      for (String other : List.of("node1", "node2")) {
-        awaitHealthy(volume);
-        cluster.upgrade(other, TOP);
-      }
-      awaitHealthy(volume);
+      replaceNodes(TOP, volume);
 
-      node.killAfter(busy);
+      node.killAfter(VerifiedLoad.untilInFlight(volume.sysfs()));
       node.awaitReady();
 
       volume.expandAtController(256 * MIB);
