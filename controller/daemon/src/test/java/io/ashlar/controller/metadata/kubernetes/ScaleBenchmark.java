@@ -95,7 +95,6 @@ final class ScaleBenchmark {
           "volume list -o json",
           "volume get default/pvc-7",
           "volume history default/pvc-7",
-          "volume set default/pvc-7 iops-limit=1000",
           "volume diagnose default/pvc-7",
           "snapshot list",
           "backup list",
