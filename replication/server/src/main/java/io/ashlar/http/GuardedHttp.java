@@ -8,8 +8,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
+import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -105,11 +107,23 @@ public final class GuardedHttp implements AutoCloseable {
    * sent it on a connection that was about to expire.
    */
   public static void renew(Context exchange) {
+    onGuard(exchange, HttpGuard::renew);
+  }
+
+  /**
+   * Stops that limit until the next {@link #renew}, for an authenticated request that has arrived
+   * whole. The time is then the server's, not the client's.
+   */
+  public static void suspend(Context exchange) {
+    onGuard(exchange, HttpGuard::suspend);
+  }
+
+  private static void onGuard(Context exchange, BiConsumer<HttpGuard, Connection> action) {
     ConnectionMetaData connection =
         ServletContextRequest.getServletContextRequest(exchange.req()).getConnectionMetaData();
     if (connection.getConnector().getServer().getAttribute(HttpGuard.class.getName())
         instanceof HttpGuard guard) {
-      guard.renew(connection.getConnection());
+      action.accept(guard, connection.getConnection());
     }
   }
 

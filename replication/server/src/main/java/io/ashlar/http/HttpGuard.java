@@ -76,6 +76,10 @@ final class HttpGuard implements Connection.Listener, RequestLog, AutoCloseable 
     renew(connection);
   }
 
+  void suspend(Connection connection) {
+    newcomers.remove(connection);
+  }
+
   void renew(Connection connection) {
     newcomers.remove(connection);
     if (connection.getEndPoint().isOpen()) {

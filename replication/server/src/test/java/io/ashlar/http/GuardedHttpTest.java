@@ -34,4 +34,26 @@ final class GuardedHttpTest {
       assertThat(client.getInputStream()).asString(StandardCharsets.UTF_8).endsWith("done");
     }
   }
+
+  @Test
+  @Tag("slow")
+  void aSuspendedRequestMayTakeLongerThanTheLimit() throws Exception {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (GuardedHttp http =
+            GuardedHttp.on(
+                new InetSocketAddress(loopback, 0),
+                config ->
+                    config.routes.get(
+                        "/",
+                        exchange -> {
+                          GuardedHttp.suspend(exchange);
+                          Thread.sleep(Duration.ofNanos(Newcomers.PATIENCE_NANOS).plusSeconds(2));
+                          GuardedHttp.renew(exchange);
+                          exchange.result("done");
+                        }));
+        Socket client = new Socket(loopback, http.port())) {
+      client.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+      assertThat(client.getInputStream()).asString(StandardCharsets.UTF_8).endsWith("done");
+    }
+  }
 }

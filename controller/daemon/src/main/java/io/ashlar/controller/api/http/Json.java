@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.http.GuardedHttp;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,7 @@ public final class Json {
 
   public static <T> T read(Context exchange, Class<T> type) {
     byte[] body = exchange.bodyAsBytes(); // may fail in any way that a connection can
+    GuardedHttp.suspend(exchange);
     if (new String(body, StandardCharsets.UTF_8).isBlank()) {
       throw new RefusedException(
           Kind.INVALID, "the body is empty: want a JSON object, or {} to set no field");

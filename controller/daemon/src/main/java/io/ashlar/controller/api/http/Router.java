@@ -41,7 +41,12 @@ public record Router(List<Resource> resources, Admission admission, AuditLog aud
           exchange -> {
             GuardedHttp.renew(exchange); // before authentication, which may call Kubernetes
             BrowserPolicy.requireSameOrigin(exchange);
-            handle(route, authentication.apply(exchange), exchange);
+            Session session = authentication.apply(exchange);
+            if (exchange.contentLength() <= 0 && exchange.header("Transfer-Encoding") == null) {
+              GuardedHttp.suspend(exchange); // Json does it once it has read a body
+            }
+            handle(route, session, exchange);
+            GuardedHttp.renew(exchange);
           });
     }
     UiFiles.addTo(config);
