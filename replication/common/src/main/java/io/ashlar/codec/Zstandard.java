@@ -13,9 +13,8 @@ import java.nio.ByteBuffer;
  * Zstandard frames of level 1, one a block. There is native code only, unpacked into java.io.tmpdir
  * at first use.
  *
- * <p>Its contexts lie outside the heap, 85 KiB a pair, and two threads in one of them would write
- * anywhere. So each thread has its own, for all volumes, and nobody frees them: the data loops and
- * the workers live as long as the process.
+ * <p>Its native contexts take 85 KiB a pair, and are not thread-safe. Each thread has one pair for
+ * all volumes. They are never freed, because the data loops and the workers last until exit.
  */
 final class Zstandard implements Compressor {
   private static final int LEVEL = 1;
