@@ -79,6 +79,21 @@ public final class CachedRecords<T> implements AutoCloseable {
     return cache().map(RecordCache::all).orElseGet(records::list);
   }
 
+  /**
+   * Like {@link Records#listFor}, as far as the watch has delivered.
+   *
+   * @throws UnreadableRecordException if an unreadable record may mention the value in that field
+   */
+  public List<Versioned<T>> allFor(String field, String value) {
+    List<Versioned<T>> readable = all();
+    for (UnreadableRecord record : records.unreadable()) {
+      if (record.mayMention(field, value)) {
+        throw new UnreadableRecordException(record);
+      }
+    }
+    return readable;
+  }
+
   public List<T> values() {
     return all().stream().map(Versioned::value).toList();
   }

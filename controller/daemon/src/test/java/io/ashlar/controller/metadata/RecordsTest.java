@@ -134,6 +134,17 @@ final class RecordsTest {
   }
 
   @Test
+  void aCachedListingFailsForAnUnreadableRecordThatMayBelongToIt() {
+    records.create("good", thing("x"));
+    put("bad", "{'owner':'x','parts':7}");
+    try (CachedRecords<Thing> cached = records.cached().load(System::nanoTime)) {
+      assertThatThrownBy(() -> cached.allFor("owner", "x"))
+          .isInstanceOf(UnreadableRecordException.class);
+      assertThat(cached.allFor("owner", "y")).extracting(Versioned::key).containsExactly("good");
+    }
+  }
+
+  @Test
   void anUnreadableRecordDoesNotBlockWhatItCannotMention() {
     put("bad", "{'owner':'x1','parts':7}");
     assertThat(records.listFor("owner", "x")).isEmpty();

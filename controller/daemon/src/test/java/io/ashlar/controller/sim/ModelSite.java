@@ -9,6 +9,7 @@ import io.ashlar.controller.protection.NamespaceRestore;
 import io.ashlar.controller.protection.Restores;
 import io.ashlar.controller.protection.backup.Backups;
 import io.ashlar.controller.protection.restore.NamespacePlan;
+import io.ashlar.controller.protection.restore.NamespacePlanner;
 import io.ashlar.controller.service.Services;
 import io.ashlar.controller.snapshot.TakenSnapshot;
 import io.ashlar.controller.state.BackupRecord;
@@ -363,14 +364,20 @@ final class ModelSite {
     BackupContext own = backups();
     BackupContext onKubernetes =
         new BackupContext(own.services(), own.catalog(), own.channels(), workloads, own.events());
+    String confirmed = plan(request).fingerprint();
+    NamespacePlan plan = planner().replan(request);
+    plan.requireConfirmed(confirmed);
     return new NamespaceRestore(onKubernetes, request, "", "", _ -> Map.of())
-        .begin(plan(request), Once.UNCONDITIONAL);
+        .begin(plan, Once.UNCONDITIONAL);
   }
 
   NamespacePlan plan(NamespacePlan.Request request) {
+    return planner().preview(request, backups().deadline());
+  }
+
+  NamespacePlanner planner() {
     return restores()
-        .planner(it -> world.kubernetes.bindings.containsKey(it.id()), (all, _) -> all)
-        .plan(request, backups().deadline());
+        .planner(it -> world.kubernetes.bindings.containsKey(it.id()), (all, _) -> all);
   }
 
   /** Starts a pod, unless one runs, and returns what it reads. */

@@ -1,7 +1,9 @@
 package io.ashlar.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.controller.metadata.ClusterStore.Collection;
 import io.ashlar.controller.protection.LastBackups;
 import io.ashlar.controller.protection.RestoreOverClaim;
 import io.ashlar.controller.protection.backup.Backups;
@@ -132,6 +134,35 @@ final class RestoreTest {
 
   private static NamespacePlan.Request at(Instant time, String into, String... only) {
     return ModelSite.restoreOf(Set.of(only), Optional.of(time), "", into);
+  }
+
+  @Test
+  void aPlanListsNoVolumesFromTheStore() {
+    var _ = write();
+    backUpAll("nightly");
+    NamespacePlan.Request request = at(now(), "copy");
+    var _ = plan(request);
+    site.world.store.listed.clear();
+
+    assertThat(site.get(() -> site.planner().preview(request, site.backups().deadline())).steps())
+        .extracting(Step::action)
+        .containsExactly(Action.BACKUP, Action.BACKUP, Action.BACKUP);
+    assertThat(site.world.store.listed).doesNotContain(Collection.VOLUMES);
+  }
+
+  @Test
+  void aRestoreRefusesAChangeThatItsPlanLacked() {
+    var _ = write();
+    backUpAll("first");
+    NamespacePlan.Request request = ModelSite.restoreOf(Set.of(), Optional.empty(), "", "copy");
+    String confirmed = plan(request).fingerprint();
+    site.get(() -> site.planner().replan(request)).requireConfirmed(confirmed);
+    var _ = write();
+    backUpAll("second");
+
+    NamespacePlan changed = site.get(() -> site.planner().replan(request));
+    assertThatThrownBy(() -> changed.requireConfirmed(confirmed))
+        .hasMessageContaining("have changed since the plan");
   }
 
   @Test
@@ -319,6 +350,7 @@ final class RestoreTest {
     assertThat(new LastBackups(site.backups()).of(site.record(volume("data")))).isEmpty();
     backUpAll("nightly");
     restore(at(now(), ""));
+    site.await("the claim's record", () -> site.record(volume("data")).spec().claim().isPresent());
 
     assertThat(
             new LastBackups(site.backups())

@@ -11,11 +11,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -42,6 +44,7 @@ final class SimStore {
 
   long reads;
   long listedEntries;
+  final Set<Collection> listed = EnumSet.noneOf(Collection.class);
   long writes;
 
   /** Writes other than the controllers' own heartbeats and the progress of the nodes' logs. */
@@ -170,6 +173,7 @@ final class SimStore {
     public Listing list(Collection collection) {
       request();
       reads++;
+      listed.add(collection);
       listedEntries += data.get(collection).size();
       return new Listing(List.copyOf(data.get(collection).values()), revision);
     }

@@ -8,7 +8,6 @@ import io.ashlar.controller.protection.restore.NamespacePlan;
 import io.ashlar.controller.protection.restore.NamespacePlan.Step;
 import io.ashlar.controller.service.Services;
 import io.ashlar.controller.state.BackupRecord;
-import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.volume.ClaimName;
 import io.ashlar.labels.ClaimMetadata;
 import java.time.Instant;
@@ -17,8 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A restore's plan with its consequences. restore-plans.yaml describes the fields. */
 record RestorePlanJson(
@@ -42,22 +39,7 @@ record RestorePlanJson(
         plan.steps().stream().map(it -> json(it, request, backups)).toList(),
         plan.warnings(),
         request.time().map(Instant::toString),
-        changes(plan).collect(Collectors.joining(" ")));
-  }
-
-  /** Each change as one word. A step that has been carried out since is no longer among them. */
-  private static Stream<String> changes(NamespacePlan plan) {
-    return plan.steps().stream()
-        .filter(it -> it.point().isPresent())
-        .map(it -> it.claim() + ":" + word(it.action()) + ":" + it.point().orElseThrow().id());
-  }
-
-  static void requireConfirmed(NamespacePlan plan, String fingerprint) {
-    if (!changes(plan).allMatch(List.of(fingerprint.split(" "))::contains)) {
-      throw new RefusedException(
-          RefusedException.Kind.CONFLICT,
-          "the claims or their restore points have changed since the plan: plan it again");
-    }
+        plan.fingerprint());
   }
 
   static String word(Enum<?> value) {

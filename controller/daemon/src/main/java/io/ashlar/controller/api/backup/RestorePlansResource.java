@@ -72,7 +72,7 @@ public record RestorePlansResource(ApiServices api, BackupContext backups) imple
 
   private void plan(Context exchange) {
     NamespacePlan.Request request = request(Json.read(exchange, Wanted.class));
-    NamespacePlan plan = planner(request, Scope.of(exchange)).plan(request, backups.deadline());
+    NamespacePlan plan = planner(request, Scope.of(exchange)).preview(request, backups.deadline());
     AuditLog.noteRoutine(exchange);
     Json.respond(exchange, 200, Json.TYPE, RestorePlanJson.of(plan, request, backups));
   }
@@ -96,7 +96,7 @@ public record RestorePlansResource(ApiServices api, BackupContext backups) imple
     scope.requireAdminFor(!keySecret.isEmpty(), "a key Secret");
     NamespacePlan.Request request = request(wanted.request());
     NamespacePlan plan = planner(request, scope).replan(request);
-    RestorePlanJson.requireConfirmed(plan, wanted.fingerprint());
+    plan.requireConfirmed(wanted.fingerprint());
     AuditLog.noteName(exchange, "namespace", request.namespace());
     NamespaceRestore restore =
         new NamespaceRestore(

@@ -1,7 +1,5 @@
 package io.ashlar.controller.protection.restore;
 
-import io.ashlar.backup.Lineage;
-import io.ashlar.backup.Manifest;
 import io.ashlar.controller.cluster.history.Branch;
 import io.ashlar.controller.cluster.history.ClaimHistory;
 import io.ashlar.controller.cluster.history.EmptyStarts;
@@ -22,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * Chooses the point that a new claim comes back from. Pure.
  *
- * @param all the backups in all targets, of any claim
+ * @param groups the backups in all targets, of any claim
  * @param restored ids of the backups from which existing volumes of the same claim were restored
  * @param targets the names of the repository that the claim restores from
  * @param pending whether the claim exists, so that the user chooses by labelling it
@@ -30,7 +28,7 @@ import java.util.stream.Stream;
 record ClaimChoice(
     ClaimName claim,
     ClaimHistory history,
-    List<BackupRecord> all,
+    BackupGroups groups,
     Set<String> restored,
     Set<String> targets,
     boolean pending) {
@@ -152,7 +150,9 @@ record ClaimChoice(
                 LASTING.and(it ->
                     it.volume().equals(head.volume())
                         && it.backup()
-                            .map(backup -> isUsable(backup) || hasLeftItsGroup(backup, _ -> true))
+                            .map(backup ->
+                                groups.isUsable(backup)
+                                    || groups.hasLeftItsGroup(backup, _ -> true))
                             .orElse(true)))
             .orElseThrow(() ->
                 undecided(
@@ -175,10 +175,10 @@ record ClaimChoice(
     // A namespace's plan shows its choice first, and takes the whole group from one instant.
     Optional<BackupRecord> damaged = damagedAfter(point).filter(_ -> pending);
     if (damaged.isPresent()) {
-      throw undecided(describeDamage(damaged.get()), this::isUsable);
+      throw undecided(describeDamage(damaged.get()), groups::isUsable);
     }
     if (pending && readable(head).filter(it -> it.number() > point.number()).isPresent()) {
-      throw undecided("its newest backup belongs to an incomplete group", this::isUsable);
+      throw undecided("its newest backup belongs to an incomplete group", groups::isUsable);
     }
     return point
         .backup()
@@ -282,14 +282,14 @@ record ClaimChoice(
    */
   private Optional<BackupRecord> atRestoredInstant(Branch head, BackupRecord newest) {
     Set<String> others =
-        groupOf(newest)
+        groups.membersWith(newest).stream()
             .map(BackupRecord::volumeId)
             .filter(it -> !it.equals(newest.volumeId()))
             .collect(Collectors.toSet());
     Optional<BackupRecord> bound =
         head.newest(point ->
                 point.backup().stream()
-                    .flatMap(this::groupOf)
+                    .flatMap(it -> groups.membersWith(it).stream())
                     .anyMatch(it -> others.contains(it.volumeId()) && restored.contains(it.id())))
             .flatMap(RestorePoint::backup);
     if (bound.filter(it -> !it.good()).isPresent()) {
@@ -298,45 +298,5 @@ record ClaimChoice(
               .formatted(bound.get().id()));
     }
     return bound;
-  }
-
-  /**
-   * Whether its schedule has since backed up the group without its volume. The other members'
-   * backups of its instant then expire, which must not make an older backup the claim's newest.
-   */
-  boolean hasLeftItsGroup(BackupRecord member, Predicate<BackupRecord> witnesses) {
-    Manifest own = member.manifest();
-    if (!member.good() || own.groupSize() == 1 || own.schedule().isEmpty()) {
-      return false;
-    }
-    Set<String> groupsWithIt =
-        all.stream()
-            .filter(it -> it.volumeId().equals(member.volumeId()))
-            .map(it -> it.manifest().group())
-            .collect(Collectors.toSet());
-    return all.stream()
-        .filter(it -> it.manifest().schedule().equals(own.schedule()))
-        .filter(it ->
-            it.manifest()
-                    .lineage()
-                    .map(Lineage::cluster)
-                    .equals(own.lineage().map(Lineage::cluster))
-                || own.lineage().isEmpty())
-        .filter(it ->
-            it.createdMillis() > member.createdMillis()
-                && !groupsWithIt.contains(it.manifest().group()))
-        .filter(witnesses)
-        .anyMatch(this::isUsable);
-  }
-
-  boolean isUsable(BackupRecord backup) {
-    return backup.good()
-        && groupOf(backup).filter(BackupRecord::good).count() >= backup.manifest().groupSize();
-  }
-
-  private Stream<BackupRecord> groupOf(BackupRecord member) {
-    return member.manifest().groupSize() == 1
-        ? Stream.of(member)
-        : all.stream().filter(it -> it.manifest().group().equals(member.manifest().group()));
   }
 }

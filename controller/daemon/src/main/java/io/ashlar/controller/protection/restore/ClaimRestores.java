@@ -1,5 +1,6 @@
 package io.ashlar.controller.protection.restore;
 
+import com.google.common.base.Suppliers;
 import io.ashlar.backup.Lineage;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.cluster.Cluster;
@@ -21,6 +22,7 @@ import io.ashlar.controller.protection.repository.Movers;
 import io.ashlar.controller.protection.repository.Targets;
 import io.ashlar.controller.protection.repository.UnreadableManifests;
 import io.ashlar.controller.recovery.ClusterRecovery;
+import io.ashlar.controller.recovery.RecoveryPlan;
 import io.ashlar.controller.state.BackupRecord;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.DataLoss;
@@ -43,6 +45,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -127,7 +130,7 @@ public record ClaimRestores(
     TargetRecord target = awaitListing(name, request, deadline);
     ClaimChoice choice = choice(name, namesOf(target), request);
     if (from.point().isEmpty()) {
-      requireRecorded(choice);
+      requireRecorded(choice, recoverableClaims());
     }
     Optional<OperatorClaims.Expected> overwritten =
         from.claim().flatMap(OperatorClaims::expectedIn);
@@ -232,23 +235,33 @@ public record ClaimRestores(
             claim,
             volumes,
             backups.stream().filter(it -> Histories.claimOf(it.value()).equals(claim)).toList()),
-        backups.stream().map(Versioned::value).toList(),
+        new BackupGroups(backups.stream().map(Versioned::value).toList()),
         restoredBackups(),
         aliases,
         true);
   }
 
+  /** The claims that have a volume without a record on the disks. Asks the nodes, once. */
+  Supplier<Set<String>> recoverableClaims() {
+    return Suppliers.memoize(() -> {
+      if (UnrecordedReplicas.of(cluster).volumes() == 0) {
+        return Set.of();
+      }
+      return new ClusterRecovery(cluster, Optional.empty())
+          .plan(new ClusterRecovery.Scope(Set.of(), Set.of())).volumes().stream()
+              .map(RecoveryPlan.Volume::claim)
+              .collect(Collectors.toSet());
+    });
+  }
+
   /** After a loss of the metadata store, the disks have newer data than any backup. */
-  void requireRecorded(ClaimChoice choice) {
+  void requireRecorded(ClaimChoice choice, Supplier<Set<String>> recoverable) {
     if (!choice.history().branches().stream()
         .flatMap(it -> it.record().stream())
         .allMatch(cluster::isVerified)) {
       throw choice.undecided("the record of one of its volumes is not verified yet");
     }
-    if (UnrecordedReplicas.of(cluster).volumes() > 0
-        && new ClusterRecovery(cluster, Optional.empty())
-            .plan(new ClusterRecovery.Scope(Set.of(), Set.of())).volumes().stream()
-                .anyMatch(it -> it.claim().equals(choice.claim().toString()))) {
+    if (recoverable.get().contains(choice.claim().toString())) {
       throw choice.undecided(
           "the disks hold a volume of it that 'ashlar cluster recover' can bring back");
     }

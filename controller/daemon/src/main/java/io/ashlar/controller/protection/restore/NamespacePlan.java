@@ -1,11 +1,14 @@
 package io.ashlar.controller.protection.restore;
 
+import com.google.common.base.Splitter;
 import io.ashlar.controller.cluster.history.RestorePoint;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.labels.ClaimMetadata;
 import io.ashlar.model.LabelSelector;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -40,6 +43,11 @@ public record NamespacePlan(List<Step> steps, List<String> warnings, List<List<S
 
     public String destination() {
       return isInPlace() ? namespace : into;
+    }
+
+    /** Whether the names that the user gave select this claim. */
+    boolean includes(String claim) {
+      return !excluded.contains(claim) && (only.isEmpty() || only.contains(claim));
     }
 
     /** Otherwise only what is missing, or came back empty, gets its newest data. */
@@ -102,6 +110,29 @@ public record NamespacePlan(List<Step> steps, List<String> warnings, List<List<S
             step.message());
       }
     }
+  }
+
+  /** Identifies the changes that a user confirms. */
+  public String fingerprint() {
+    return String.join(" ", changes());
+  }
+
+  /** Refuses a change that the confirmed plan lacked. That plan may have been begun already. */
+  public void requireConfirmed(String fingerprint) {
+    if (!Set.copyOf(Splitter.on(' ').splitToList(fingerprint)).containsAll(changes())) {
+      throw new RefusedException(
+          RefusedException.Kind.CONFLICT,
+          "the claims or their restore points have changed since the plan: plan it again");
+    }
+  }
+
+  private List<String> changes() {
+    List<String> changes = new ArrayList<>();
+    for (Step step : steps) {
+      String action = step.action().name().toLowerCase(Locale.ROOT);
+      step.point().ifPresent(it -> changes.add(step.claim() + ":" + action + ":" + it.id()));
+    }
+    return changes;
   }
 
   /** Only the steps of these claims. */

@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -50,16 +51,46 @@ public record NamespacePlanner(
     BiFunction<ClaimHistory, Optional<String>, ClaimHistory> visible,
     Optional<PointPlanner> points) {
 
+  private record Sources(
+      List<Versioned<BackupRecord>> backups, List<Versioned<VolumeRecord>> volumes) {}
+
   /** Lists the targets first, which may have another cluster's newer backups. */
   public NamespacePlan plan(Request request, Deadline deadline) {
-    return plan(
-        request,
-        targets.awaitListings(targetNames(request), "namespace/" + request.namespace(), deadline));
+    Map<String, TargetRecord> listed = awaitListings(request, deadline);
+    return plan(request, listed, stored(request.namespace()));
   }
 
-  /** The same from the last listings, to begin a plan that has been accepted. */
+  /**
+   * Like {@link #plan}, but from the caches, so that a user need not wait for a listing of the
+   * metadata store. Only for display: {@link #replan} decides what is restored.
+   */
+  public NamespacePlan preview(Request request, Deadline deadline) {
+    Map<String, TargetRecord> listed = awaitListings(request, deadline);
+    return plan(request, listed, cached(request.namespace()));
+  }
+
+  /** Like {@link #plan}, but from the targets' last listings, to begin an accepted plan. */
   public NamespacePlan replan(Request request) {
-    return plan(request, Maps.toMap(targetNames(request), it -> catalog.target(it).value()));
+    Map<String, TargetRecord> listed =
+        Maps.toMap(targetNames(request), it -> catalog.target(it).value());
+    return plan(request, listed, stored(request.namespace()));
+  }
+
+  private Map<String, TargetRecord> awaitListings(Request request, Deadline deadline) {
+    return targets.awaitListings(
+        targetNames(request), "namespace/" + request.namespace(), deadline);
+  }
+
+  private Sources stored(String namespace) {
+    return new Sources(
+        catalog.backups.listFor("manifest", namespace),
+        cluster.volumes().listFor("spec", namespace));
+  }
+
+  private Sources cached(String namespace) {
+    return new Sources(
+        catalog.backups.cached().allFor("manifest", namespace),
+        cluster.volumes().cached().allFor("spec", namespace));
   }
 
   private List<String> targetNames(Request request) {
@@ -68,7 +99,7 @@ public record NamespacePlanner(
         : List.of(request.target());
   }
 
-  private NamespacePlan plan(Request request, Map<String, TargetRecord> listed) {
+  private NamespacePlan plan(Request request, Map<String, TargetRecord> listed, Sources sources) {
     Map<String, String> unavailable = new TreeMap<>();
     List<String> warnings = new ArrayList<>();
     listed.forEach((name, target) -> {
@@ -84,36 +115,36 @@ public record NamespacePlanner(
       }
     });
     String namespace = request.namespace();
-    // Of all namespaces, because a group is usable only if it is complete.
     List<Versioned<BackupRecord>> stored =
-        catalog.backups.listFor("manifest", namespace).stream()
+        sources.backups().stream()
             .filter(it -> request.target().isEmpty() || it.value().isIn(request.target()))
             .map(it -> Locations.seenFrom(it, request.target()))
             .filter(it -> !request.choosesPoints() || !unavailable.containsKey(it.value().target()))
             .toList();
-    List<BackupRecord> all = stored.stream().map(Versioned::value).toList();
+    BackupGroups groups = new BackupGroups(stored.stream().map(Versioned::value).toList());
     Map<String, List<Versioned<BackupRecord>>> backups =
         stored.stream().collect(Collectors.groupingBy(it -> Histories.claimOf(it.value())));
     Map<String, List<VolumeRecord>> volumes =
-        cluster.volumes().listFor("spec", namespace).stream()
+        sources.volumes().stream()
             .map(Versioned::value)
             .filter(it -> it.visible() || !request.backupsOnly())
             .collect(Collectors.groupingBy(Histories::claimOf));
     Set<String> restored = claimRestores.restoredBackups();
     List<ClaimChoice> choices = new ArrayList<>();
     for (String claim : new TreeSet<>(Sets.union(backups.keySet(), volumes.keySet()))) {
-      if (claim.startsWith(namespace + "/")) {
+      String name = claim.substring(claim.indexOf('/') + 1);
+      if (claim.startsWith(namespace + "/") && request.includes(name)) {
         List<VolumeRecord> own = volumes.getOrDefault(claim, List.of());
         ClaimChoice choice =
             new ClaimChoice(
-                new ClaimName(namespace, claim.substring(namespace.length() + 1)),
+                new ClaimName(namespace, name),
                 visible.apply(
                     histories.of(claim, own, backups.getOrDefault(claim, List.of())),
                     own.stream()
                         .filter(it -> it.visible() && bound.test(it))
                         .map(it -> it.id().value())
                         .findFirst()),
-                all,
+                groups,
                 restored,
                 Set.of(request.target()),
                 false);
@@ -126,13 +157,13 @@ public record NamespacePlanner(
     NamespacePlan plan =
         request.choosesPoints() && !choices.isEmpty()
             ? atPoints(request, choices)
-            : new NamespacePlan(
-                choices.stream().map(it -> step(it, request)).toList(), List.of(), List.of());
+            : newest(request, choices);
     if (!request.choosesPoints() && !takesOnlyTheTrash(plan)) {
       requireNone(unavailable);
     }
+    Set<String> chosen = choices.stream().map(it -> it.claim().name()).collect(Collectors.toSet());
     for (String wanted : new TreeSet<>(request.only())) {
-      if (choices.stream().noneMatch(it -> it.claim().name().equals(wanted))) {
+      if (!chosen.contains(wanted)) {
         throw new RefusedException(
             Kind.NOT_FOUND,
             "claim %s/%s has no data here: see 'ashlar backup list' and 'ashlar trash list'",
@@ -148,10 +179,20 @@ public record NamespacePlanner(
           namespace);
     }
     warnings.addAll(plan.warnings());
+    List<Step> primaries =
+        plan.steps().stream()
+            .filter(it -> it.metadata().filter(OperatorClaims::isPrimary).isPresent())
+            .toList();
     return new NamespacePlan(
-        plan.steps().stream().map(it -> unlessRivalled(it, plan.steps())).toList(),
+        plan.steps().stream().map(it -> unlessRivalled(it, primaries)).toList(),
         warnings,
         plan.rewinds());
+  }
+
+  private NamespacePlan newest(Request request, List<ClaimChoice> choices) {
+    Supplier<Set<String>> recoverable = claimRestores.recoverableClaims();
+    return new NamespacePlan(
+        choices.stream().map(it -> step(it, request, recoverable)).toList(), List.of(), List.of());
   }
 
   /** The trash has a claim's last data, so no backup of this cluster can be newer. */
@@ -174,7 +215,8 @@ public record NamespacePlanner(
   }
 
   private NamespacePlan atPoints(Request request, List<ClaimChoice> choices) {
-    choices.forEach(claimRestores::requireRecorded);
+    Supplier<Set<String>> recoverable = claimRestores.recoverableClaims();
+    choices.forEach(it -> claimRestores.requireRecorded(it, recoverable));
     return points
         .orElseThrow(() ->
             Checks.invalid(
@@ -184,10 +226,13 @@ public record NamespacePlanner(
   }
 
   private Optional<String> newerElsewhere(String claim, String target) {
+    if (target.isEmpty()) {
+      return Optional.empty();
+    }
     return histories
         .ofClaim(claim)
         .newestBackup()
-        .filter(it -> !target.isEmpty() && !it.isIn(target))
+        .filter(it -> !it.isIn(target))
         .map(it ->
             "The newest backup of %s, %s, is in target '%s'"
                 .formatted(claim, it.id(), it.target()));
@@ -198,9 +243,7 @@ public record NamespacePlanner(
     List<Branch> heads = choice.history().heads();
     Optional<ClaimMetadata> metadata =
         heads.stream().flatMap(it -> metadataOf(it, it.points().getLast()).stream()).findFirst();
-    return !request.excluded().contains(choice.claim().name())
-        && (request.only().isEmpty() || request.only().contains(choice.claim().name()))
-        && choice.history().branches().stream()
+    return choice.history().branches().stream()
             .flatMap(it -> it.points().stream())
             .anyMatch(it -> it.kind() != RestorePoint.Kind.SNAPSHOT)
         && metadata.filter(ClaimMetadata::temporary).isEmpty()
@@ -214,14 +257,18 @@ public record NamespacePlanner(
         .orElseGet(() -> branch.record().flatMap(it -> it.spec().claimMetadata()));
   }
 
-  private Step step(ClaimChoice choice, Request request) {
+  private Step step(ClaimChoice choice, Request request, Supplier<Set<String>> recoverable) {
     try {
       Optional<VolumeRecord> present =
           choice.history().branches().reversed().stream()
               .flatMap(it -> it.record().stream())
               .filter(VolumeRecord::visible)
               .findFirst();
-      return present.map(it -> existing(choice, it)).orElseGet(() -> missing(choice, request));
+      if (present.isPresent()) {
+        return existing(choice, present.get());
+      }
+      claimRestores.requireRecorded(choice, recoverable);
+      return missing(choice, request);
     } catch (RefusedException refused) {
       if (refused.kind() != Kind.WRONG_STATE) {
         throw refused;
@@ -288,8 +335,7 @@ public record NamespacePlanner(
             : "it exists, and is not changed");
   }
 
-  private Step missing(ClaimChoice choice, Request request) {
-    claimRestores.requireRecorded(choice);
+  private static Step missing(ClaimChoice choice, Request request) {
     RestorePoint point =
         request.cluster().isEmpty()
             ? choice.newest().orElseThrow()
@@ -317,14 +363,17 @@ public record NamespacePlanner(
 
   /** A group that goes on only in other namespaces says nothing about this claim. */
   static boolean hasLeftItsNamespace(ClaimChoice choice, BackupRecord backup) {
-    return choice.hasLeftItsGroup(
-        backup, it -> it.manifest().volume().namespace().equals(choice.claim().namespace()));
+    return choice
+        .groups()
+        .hasLeftItsGroup(
+            backup, it -> it.manifest().volume().namespace().equals(choice.claim().namespace()));
   }
 
-  private static Step unlessRivalled(Step step, List<Step> all) {
-    return all.stream()
-        .filter(it ->
-            step.point().isPresent() && step.metadata().isPresent() && it.metadata().isPresent())
+  private static Step unlessRivalled(Step step, List<Step> primaries) {
+    if (step.point().isEmpty() || step.metadata().isEmpty()) {
+      return step;
+    }
+    return primaries.stream()
         .filter(it ->
             OperatorClaims.areRivals(step.metadata().orElseThrow(), it.metadata().orElseThrow()))
         .findFirst()

@@ -4,7 +4,6 @@ import io.ashlar.labels.ClaimMetadata;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * What restores have to know of the operators that overwrite a claim which they have just created.
@@ -47,7 +46,11 @@ final class OperatorClaims {
   static boolean areRivals(ClaimMetadata one, ClaimMetadata other) {
     return haveSameCluster(one, other)
         && !Objects.equals(one.labels().get(INSTANCE), other.labels().get(INSTANCE))
-        && Stream.of(one, other)
-            .allMatch(it -> "primary".equals(it.labels().get("cnpg.io/instanceRole")));
+        && isPrimary(one)
+        && isPrimary(other);
+  }
+
+  static boolean isPrimary(ClaimMetadata claim) {
+    return "primary".equals(claim.labels().get("cnpg.io/instanceRole"));
   }
 }

@@ -74,7 +74,7 @@ final class ClaimChoiceTest {
                     .filter(it -> Histories.claimOf(it).equals(claim.toString()))
                     .map(it -> new Versioned<>(it.id(), it, 1))
                     .toList());
-    return new ClaimChoice(claim, history, all, restored, Set.of("target"), true);
+    return new ClaimChoice(claim, history, new BackupGroups(all), restored, Set.of("target"), true);
   }
 
   private BackupRecord backUpIn(Lineage lineage, String role, long atMillis, int volume) {
