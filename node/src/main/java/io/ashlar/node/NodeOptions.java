@@ -5,7 +5,6 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.control.HostPort;
 import io.ashlar.csi.server.CsiEndpoint;
 import io.ashlar.disk.DiscardMode;
-import io.ashlar.disk.DiskAccess;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.ByteSizes;
 import io.ashlar.model.NodeId;
@@ -15,6 +14,7 @@ import io.ashlar.node.frontend.FrontEndKind;
 import io.ashlar.node.host.HostSpace;
 import io.ashlar.node.kubelet.RegistrationOptions;
 import io.ashlar.node.loop.Scheduling;
+import io.ashlar.node.pool.DiskAccess;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.node.pool.PoolFileSettings;
 import io.ashlar.protocol.Timing;
@@ -420,7 +420,7 @@ final class NodeOptions {
         adoptNewDevices,
         ByteSizes.parse(balanceRate),
         diskClasses.stream().map(DiskClassRule::parse).toList(),
-        new DiskAccess(DiscardMode.parse(discard), Optional::empty));
+        new DiskAccess(DiscardMode.parse(discard), Optional.empty()));
   }
 
   private StoreOptions store() {

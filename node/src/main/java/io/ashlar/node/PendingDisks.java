@@ -119,7 +119,7 @@ final class PendingDisks {
     NodeResources.Store store = node.store(diskClass);
     return new DiskOpening(
             node.directories.of(diskClass),
-            node.config.disks().within(memory).on(() -> node.loops.nextDiskLoop(diskClass)),
+            node.config.disks().within(memory).on(node.loops.diskLoopsOf(diskClass)),
             new DiskOpening.Owner(clusterId, node.config.node(), diskClass),
             node.rng::nextLong,
             store.home().pool(),

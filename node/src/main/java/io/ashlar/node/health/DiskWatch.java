@@ -15,6 +15,7 @@ import io.ashlar.progress.DependencyProblem.Condition;
 import io.ashlar.progress.DependencyProblem.Kind;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.engine.LogStore;
+import io.ashlar.store.schedule.MonitoredDisk;
 import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,13 +82,18 @@ final class DiskWatch {
                     .filter(SmartHealth::hasWearPercent)
                     .map(it -> it.getWearPercent() / 100.0)
                     .orElse(Double.NaN));
+    MonitoredDisk device = store.scheduler().device();
     store
-        .scheduler()
-        .device()
-        .timeRequests(clock, nanos -> latency.record(nanos, TimeUnit.NANOSECONDS));
+        .strand()
+        .run(
+            () -> device.timeRequests(clock, nanos -> latency.record(nanos, TimeUnit.NANOSECONDS)));
   }
 
   void sample() {
+    store.strand().run(this::sampleInStrand);
+  }
+
+  private void sampleInStrand() {
     long now = clock.nanos();
     StoreCounters counters = store.counters();
     DiskTiming next =

@@ -1,7 +1,6 @@
 package io.ashlar.node.loop;
 
 import io.ashlar.block.AlignedPool;
-import io.ashlar.disk.DiskAccess;
 import io.ashlar.env.Workers;
 import io.ashlar.net.DataLoop;
 import io.ashlar.net.WorkerPool;
@@ -12,12 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * The threads of a node's data path. Each pool and its replicas run on a store loop; the volume
  * loops run front-ends, coordinators and connections. A single loop is both, for the default pool.
- * A large node also has disk loops, for submission, copies and checksums.
+ * A large node also has disk loops, which run the stores of busy disks.
  */
 public final class DataLoops implements AutoCloseable {
   /**
@@ -70,16 +70,16 @@ public final class DataLoops implements AutoCloseable {
   }
 
   /**
-   * Assigns a disk its loop, round-robin. Classes share none, so a slow one delays no other. Any
-   * thread.
+   * Assigns disk loops round-robin, on any thread. Classes share none, so a slow one delays no
+   * other. Empty on a small node.
    */
-  public Optional<DiskAccess.Loop> nextDiskLoop(String diskClass) {
-    if (diskLoopsPerPool == 0) {
-      return Optional.empty();
-    }
+  public Optional<Supplier<DataLoop>> diskLoopsOf(String diskClass) {
+    return diskLoopsPerPool == 0 ? Optional.empty() : Optional.of(() -> nextDiskLoop(diskClass));
+  }
+
+  private DataLoop nextDiskLoop(String diskClass) {
     int index = (disksByClass.merge(diskClass, 1, Integer::sum) - 1) % diskLoopsPerPool;
-    DataLoop loop = diskLoops.computeIfAbsent("io" + index + "-" + diskClass, DataLoop::new);
-    return Optional.of(new DiskAccess.Loop(loop, loop));
+    return diskLoops.computeIfAbsent("io" + index + "-" + diskClass, DataLoop::new);
   }
 
   /** The node's threads for compression, which report to this loop. */

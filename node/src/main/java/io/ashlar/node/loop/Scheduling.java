@@ -17,7 +17,7 @@ public record Scheduling(int loops, boolean fair, boolean busyPolling) {
   /** Up to this many, the volume loops saturate before the store loop does. */
   private static final int LOOPS_WITHOUT_DISK_LOOPS = 4;
 
-  /** How many of the loops submit a pool's disk I/O, if it has as many disks. */
+  /** How many of the loops run the stores of a pool's busy disks, if it has as many. */
   int diskLoops() {
     return loops <= LOOPS_WITHOUT_DISK_LOOPS ? 0 : loops / 2 - 1;
   }

@@ -28,7 +28,7 @@ final class BlamedLoop implements Timers, Executor, Readiness {
     }
   }
 
-  private Runnable blamed(Runnable task) {
+  Runnable blamed(Runnable task) {
     return () -> {
       try {
         task.run();
@@ -42,6 +42,11 @@ final class BlamedLoop implements Timers, Executor, Readiness {
   @Override
   public void after(long delayNanos, Runnable task) {
     loop.after(delayNanos, blamed(task));
+  }
+
+  @Override
+  public boolean inLoop() {
+    return loop.inLoop();
   }
 
   @Override

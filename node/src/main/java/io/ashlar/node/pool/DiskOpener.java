@@ -1,11 +1,14 @@
 package io.ashlar.node.pool;
 
+import com.google.common.base.Suppliers;
 import io.ashlar.block.AlignedPool;
 import io.ashlar.disk.DataDisk;
 import io.ashlar.disk.DiskRefusedException;
+import io.ashlar.disk.DiskStrand;
 import io.ashlar.disk.FileSizePolicy;
 import io.ashlar.disk.GrowthMonitor;
 import io.ashlar.disk.KeptMemory;
+import io.ashlar.env.Timers;
 import io.ashlar.model.Feature;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DeviceSelection;
@@ -19,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Opens one disk with its own buffer pool and deferred timers, so that disks can open in parallel
@@ -110,10 +114,14 @@ final class DiskOpener {
     AlignedPool buffers =
         new AlignedPool(keptBytes, HugePages.map((int) (keptBytes / HugePages.BYTES)));
     BlamedLoop own = new BlamedLoop(loop);
-    DeferredTimers timers = new DeferredTimers(own);
+    Optional<DiskStrand> strand = settings.access().loops().map(it -> strandOf(own, it));
+    DeferredTimers timers = new DeferredTimers(strand.isPresent() ? strand.get() : own);
     DiskIdentity ours = owner.disk(random);
     int segmentBytes = StoreFormat.SEGMENT_BYTES_DEFAULT;
-    try (DataDisk disk = DataDisk.claim(path, segmentBytes, buffers, own, own)) {
+    try (DataDisk disk =
+        strand.isPresent()
+            ? DataDisk.claim(path, segmentBytes, buffers, strand.get(), strand.get())
+            : DataDisk.claim(path, segmentBytes, buffers, own, own)) {
       if (!erases && !hasLabel(disk)) {
         Signatures.requireNone(path);
       }
@@ -125,15 +133,26 @@ final class DiskOpener {
         return Optional.empty();
       }
       own.identify(Culprit.disk(owner.pool(), disk.found().orElse(ours).diskId()));
-      disk.configure(settings.access());
+      disk.discardAs(settings.access().discard());
       FileSizePolicy sizing = settings.sizePolicy(path);
       LogStore store = disk.open(ours, settings.optionsPerDisk(disks), memory, timers);
+      if (strand.isPresent()) {
+        store.runOn(strand.get());
+        timers.after(0, () -> buffers.confine(strand.get()::inLoop));
+      }
       GrowthMonitor growth = disk.growOnline(store, sizing, timers);
       return Optional.of(new Ready(new NodeDisk(path, store, growth, store.durableLsn()), timers));
     } catch (RuntimeException | Error failure) {
       own.blame(failure);
       throw failure;
     }
+  }
+
+  /** A disk gets its loop when it is first busy, so that the busy disks spread evenly. */
+  private static DiskStrand strandOf(BlamedLoop own, Supplier<DataLoop> diskLoops) {
+    Supplier<DataLoop> diskLoop = Suppliers.memoize(diskLoops::get);
+    Timers blamed = (delayNanos, task) -> diskLoop.get().after(delayNanos, own.blamed(task));
+    return new DiskStrand(own, own, blamed, DiskStrand.HEAVY_REQUESTS_DEFAULT);
   }
 
   private static boolean hasLabel(DataDisk disk) throws IOException {

@@ -3,9 +3,9 @@ package io.ashlar.node.pool;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.budget.NodeBudget;
-import io.ashlar.disk.DiskAccess;
 import io.ashlar.disk.FileSizePolicy;
 import io.ashlar.model.DiskClass;
+import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.node.disk.DiskClassRule;
 import io.ashlar.store.DiskIdentity;
@@ -109,7 +109,7 @@ public record DiskSettings(
   }
 
   /** The same settings, for disks that use these disk loops. */
-  public DiskSettings on(Supplier<Optional<DiskAccess.Loop>> loops) {
+  public DiskSettings on(Optional<Supplier<DataLoop>> loops) {
     return new DiskSettings(
         paths,
         filter,

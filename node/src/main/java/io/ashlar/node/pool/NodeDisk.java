@@ -7,7 +7,6 @@ import java.nio.file.Path;
 /**
  * A pool disk and its path.
  *
- * @param store loop thread only
  * @param openedLsn where its log ended when it was opened
  */
 record NodeDisk(Path path, LogStore store, GrowthMonitor growth, long openedLsn) {

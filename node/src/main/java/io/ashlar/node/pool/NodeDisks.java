@@ -196,13 +196,17 @@ public final class NodeDisks implements AutoCloseable {
   public void observe(NodeMetrics into) {
     metrics = Optional.of(into);
     for (NodeDisk disk : disks) {
-      LogStore store = disk.store();
-      into.observe(disk.name(), store.counters(), store.space(), store.failed());
-      into.observe(disk.name(), store.activity());
-      into.observeClass(disk.name(), store.identity().pool());
-      logFailure(disk);
-      logLostPages(disk);
+      disk.store().strand().run(() -> observe(disk, into));
     }
+  }
+
+  private void observe(NodeDisk disk, NodeMetrics into) {
+    LogStore store = disk.store();
+    into.observe(disk.name(), store.counters(), store.space(), store.failed());
+    into.observe(disk.name(), store.activity());
+    into.observeClass(disk.name(), store.identity().pool());
+    logFailure(disk);
+    logLostPages(disk);
   }
 
   /** By disk id. Loop thread only. */

@@ -11,7 +11,6 @@ import io.ashlar.codec.BlockEncoder;
 import io.ashlar.codec.EncodedBlocks;
 import io.ashlar.disk.DataDisk;
 import io.ashlar.disk.DiscardMode;
-import io.ashlar.disk.DiskAccess;
 import io.ashlar.disk.FileDisk;
 import io.ashlar.disk.KeptMemory;
 import io.ashlar.model.Compression;
@@ -103,7 +102,7 @@ final class PrewriteKernelTest {
     Path file = mount.resolve("disk");
     FileDisk.createFile(file, 512 << 20);
     try (DataDisk disk = DataDisk.claim(file, SEGMENT_BYTES, pool, loop, loop)) {
-      disk.configure(new DiskAccess(discard, Optional::empty));
+      disk.discardAs(discard);
       DiskIdentity identity = new DiskIdentity("c", new NodeId("n1"), "default", 1);
       memory = KeptMemory.open(tmpfs.resolve("write-back"), () -> 1);
       store = disk.open(identity, StoreOptions.DEFAULT, Optional.of(memory), loop);

@@ -1,6 +1,6 @@
 package io.ashlar.node.pool;
 
-import io.ashlar.disk.DiskAccess;
+import io.ashlar.disk.DiscardMode;
 import io.ashlar.store.StoreOptions;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +26,6 @@ public final class TestDiskSettings {
         adoptNewDevices,
         0,
         List.of(),
-        DiskAccess.DEFAULT);
+        new DiskAccess(DiscardMode.DEVICES, Optional.empty()));
   }
 }

@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.model.Version;
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 /**
  * A run of consecutive blocks with their versions and checksums, as it travels from the coordinator
@@ -49,6 +50,15 @@ public record BlockRun(
   public BlockRun(
       long firstBlock, BlockKind[] kinds, long[] versions, int[] crcs, Payload payload) {
     this(firstBlock, kinds, versions, crcs, null, payload);
+  }
+
+  /**
+   * Like {@link Payload#lend}. The arrays are shared: they never change once a run is passed on.
+   */
+  public BlockRun lend(Consumer<Runnable> back) {
+    return payload == null
+        ? this
+        : new BlockRun(firstBlock, kinds, versions, crcs, seals, payload.lend(back));
   }
 
   public int count() {

@@ -3,6 +3,7 @@ package io.ashlar.block;
 import static io.ashlar.model.Invariants.check;
 
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * A leased buffer with a count of its owners. Whoever holds one of the counts may read the bytes;
@@ -72,6 +73,16 @@ public final class Payload {
         lengthBytes);
     retain();
     return new Payload(memory, offset + from, length, null, this);
+  }
+
+  /**
+   * Takes the caller's count, and lends the bytes to another loop without a copy. The loan has its
+   * own count, so no count or pool is shared between threads.
+   *
+   * @param back runs a task on the caller's loop; the loan's last release uses it
+   */
+  public Payload lend(Consumer<Runnable> back) {
+    return of(view(), lengthBytes, _ -> back.accept(this::release));
   }
 
   public Payload retain() {

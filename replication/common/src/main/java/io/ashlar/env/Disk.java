@@ -33,16 +33,6 @@ public interface Disk extends AutoCloseable {
 
   void read(long offsetBytes, ByteBuffer into, Callback done);
 
-  /**
-   * A read whose data a disk loop may inspect on its way.
-   *
-   * @param inspection may or may not run: on another thread, after a successful read and before
-   *     {@code done}
-   */
-  default void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {
-    read(offsetBytes, into, done);
-  }
-
   void write(long offsetBytes, ByteBuffer from, Callback done);
 
   /** Whether a {@link #writeVectored} of this buffer is possible, and cheaper than copying it. */
@@ -141,11 +131,6 @@ public interface Disk extends AutoCloseable {
 
   /** Present for a file, whose first writes cost more than later ones. */
   default Optional<UnwrittenSpace> unwrittenSpace() {
-    return Optional.empty();
-  }
-
-  /** A thread for this disk's bulk copies, if the node has one to spare. */
-  default Optional<Offload> offload() {
     return Optional.empty();
   }
 

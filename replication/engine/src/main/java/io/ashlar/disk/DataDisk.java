@@ -64,9 +64,9 @@ public final class DataDisk implements AutoCloseable {
     return new DataDisk(path, disk, segmentBytes, pool);
   }
 
-  /** Call at most once, before {@link #open}. */
-  public void configure(DiskAccess access) {
-    disk.configure(access);
+  /** Call before {@link #open}. */
+  public void discardAs(DiscardMode mode) {
+    disk.discardAs(mode);
   }
 
   /** Makes formatting create a GPT with one partition, which every partitioning tool respects. */
@@ -138,6 +138,7 @@ public final class DataDisk implements AutoCloseable {
       }
       DiskIdentity identity = StoreFormat.formatIfBlank(disk, pool, wanted, segmentBytes);
       long begun = System.nanoTime();
+      timers.after(0, disk::openQueue); // before a strand can leave the pool's loop
       LogStore store = openFormatted(options, memory, timers);
       handedOn = true;
       if (disk.isBlockDevice()) { // only now: the end of a truncated disk holds data

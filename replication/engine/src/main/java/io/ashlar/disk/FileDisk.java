@@ -9,7 +9,6 @@ import static io.ashlar.sys.FileDescriptorIo.O_RDONLY;
 import static io.ashlar.sys.FileDescriptorIo.O_RDWR;
 
 import io.ashlar.env.Disk;
-import io.ashlar.env.Offload;
 import io.ashlar.env.Readiness;
 import io.ashlar.env.UnwrittenSpace;
 import io.ashlar.env.UnwrittenSpace.Range;
@@ -105,8 +104,6 @@ public final class FileDisk implements Disk {
   private Optional<AsyncTransfers> transfers = Optional.empty();
   private boolean transfersTried;
   private final AtomicLong threadTransfers = new AtomicLong();
-  private Optional<OffloadedTransfers> offloaded = Optional.empty();
-  private Optional<Offload> offload = Optional.empty();
   private DiscardMode discardMode = DiscardMode.DEVICES;
   private volatile boolean closed;
 
@@ -303,26 +300,9 @@ public final class FileDisk implements Disk {
     return sizeBytes;
   }
 
-  /** Call at most once, before the first asynchronous transfer. */
-  void configure(DiskAccess access) {
-    discardMode = access.discard();
-    Optional<DiskAccess.Loop> diskLoop = access.loops().get().filter(_ -> direct);
-    offloaded =
-        diskLoop.map(it -> new OffloadedTransfers(path, fd, loop, it, this::transferHere, waiting));
-    offload = diskLoop.map(it -> offloadTo(it.executor()));
-  }
-
-  private Offload offloadTo(Executor diskLoop) {
-    return (work, done) ->
-        diskLoop.execute(() -> {
-          work.run();
-          complete(0, _ -> done.run());
-        });
-  }
-
-  @Override
-  public Optional<Offload> offload() {
-    return offload;
+  /** Call before the first asynchronous transfer. */
+  void discardAs(DiscardMode mode) {
+    discardMode = mode;
   }
 
   boolean isBlockDevice() {
@@ -375,13 +355,8 @@ public final class FileDisk implements Disk {
 
   @Override
   public void read(long offsetBytes, ByteBuffer into, Callback done) {
-    read(offsetBytes, into, () -> {}, done);
-  }
-
-  @Override
-  public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {
     checkAligned(offsetBytes, into);
-    transfer(Operation.READ, offsetBytes, new ByteBuffer[] {into}, inspection, done);
+    transfer(Operation.READ, offsetBytes, new ByteBuffer[] {into}, done);
   }
 
   @Override
@@ -419,37 +394,24 @@ public final class FileDisk implements Disk {
   }
 
   private void transfer(Operation operation, long offset, ByteBuffer[] parts, Callback done) {
-    transfer(operation, offset, parts, () -> {}, done);
-  }
-
-  private void transfer(
-      Operation operation, long offset, ByteBuffer[] parts, Runnable inspection, Callback done) {
     check(!closed, "%s is closed", path);
-    if (offloaded.isPresent()) {
-      offloaded.get().transfer(operation, marginBytes + offset, parts, inspection, done);
+    openQueue();
+    if (transfers.isPresent()) {
+      transfers.get().transfer(operation, marginBytes + offset, parts, done);
     } else {
-      transferHere(operation, marginBytes + offset, parts, done);
+      waiting.transfer(operation, marginBytes + offset, parts, done);
     }
   }
 
-  private void transferHere(Operation operation, long offset, ByteBuffer[] parts, Callback done) {
-    if (transfers().isPresent()) {
-      transfers().get().transfer(operation, offset, parts, done);
-    } else {
-      waiting.transfer(operation, offset, parts, done);
-    }
-  }
-
-  /** Made by the first transfer, as that is on the loop's thread. */
-  private Optional<AsyncTransfers> transfers() {
-    if (!transfersTried) {
+  /** Sets up the kernel's queue, at the latest with the first transfer. Loop thread only. */
+  void openQueue() {
+    if (!transfersTried && !closed) {
       transfersTried = true;
       if (direct) {
         transfers = AsyncTransfers.open(path, fd, loop, readiness, waiting);
       }
       LOG.info("event=disk path={} direct={} async={}", path, direct, transfers.isPresent());
     }
-    return transfers;
   }
 
   @Override
@@ -588,7 +550,6 @@ public final class FileDisk implements Disk {
       closed = true; // no thread is added from here on
     }
     replayThreads.close();
-    offloaded.ifPresent(OffloadedTransfers::close);
     transfers.ifPresent(AsyncTransfers::close);
     threads.forEach(ignored -> calls.add(END));
     boolean interrupted = false;

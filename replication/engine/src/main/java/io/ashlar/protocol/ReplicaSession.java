@@ -57,7 +57,8 @@ public final class ReplicaSession {
   private final Allowance allowance;
   private boolean hasAskedReserve;
 
-  private boolean ended;
+  /** A disk loop reads it, to drop queued reads. */
+  private volatile boolean ended;
 
   public ReplicaSession(
       Link<Message> link, ReplicaStore store, CoordinatorRef from, Allowance allowance) {

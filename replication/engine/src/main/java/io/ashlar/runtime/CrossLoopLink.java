@@ -1,6 +1,5 @@
 package io.ashlar.runtime;
 
-import io.ashlar.block.BlockRun;
 import io.ashlar.env.Link;
 import io.ashlar.env.Timers;
 import io.ashlar.wire.Forwarded;
@@ -71,23 +70,12 @@ final class CrossLoopLink implements Link.Handler<Message> {
     return switch (message) {
       case Message.Write it ->
           new Message.Write(
-              it.request(), it.epoch(), it.watermark(), it.mode(), lend(it.run(), back));
-      case Message.Data it -> new Message.Data(it.request(), lend(it.run(), back));
+              it.request(), it.epoch(), it.watermark(), it.mode(), Mailbox.lend(it.run(), back));
+      case Message.Data it -> new Message.Data(it.request(), Mailbox.lend(it.run(), back));
       case Forwarded.Request it -> it.withPayload(Mailbox.lend(it.payload(), back));
       case Forwarded.Response it -> it.withPayload(Mailbox.lend(it.payload(), back));
       default -> message;
     };
-  }
-
-  /** The arrays are shared: they never change once a run is sent. */
-  private static BlockRun lend(BlockRun run, Mailbox back) {
-    return new BlockRun(
-        run.firstBlock(),
-        run.kinds(),
-        run.versions(),
-        run.crcs(),
-        run.seals(),
-        Mailbox.lend(run.payload(), back));
   }
 
   /** Far loop only. */

@@ -2,6 +2,7 @@ package io.ashlar.runtime;
 
 import static io.ashlar.model.Invariants.check;
 
+import io.ashlar.block.BlockRun;
 import io.ashlar.block.Payload;
 import io.ashlar.env.Timers;
 import java.util.ArrayList;
@@ -35,17 +36,15 @@ final class Mailbox {
     to.after(0, () -> batch.forEach(Runnable::run));
   }
 
-  /**
-   * Takes a payload, or null, and lends its bytes to another loop without copying. The loan has its
-   * own reference count, and its last release posts the release of the original. So no count or
-   * pool is shared between threads.
-   *
-   * @param back from the borrower's loop to the caller's
-   */
+  /** See {@link Payload#lend}. Takes a payload, or null. */
   static Payload lend(Payload payload, Mailbox back) {
     check(back.to.inLoop(), "Payload lent outside its loop");
-    return payload == null
-        ? null
-        : Payload.of(payload.view(), payload.lengthBytes(), _ -> back.post(payload::release));
+    return payload == null ? null : payload.lend(back::post);
+  }
+
+  /** See {@link BlockRun#lend}. */
+  static BlockRun lend(BlockRun run, Mailbox back) {
+    check(back.to.inLoop(), "Payload lent outside its loop");
+    return run.lend(back::post);
   }
 }

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -37,11 +36,9 @@ final class FileDiskTest {
 
   @TempDir Path folder;
   private final DataLoop loop = new DataLoop("test");
-  private final DataLoop diskLoop = new DataLoop("io");
 
   @AfterEach
   void close() {
-    diskLoop.close();
     loop.close();
   }
 
@@ -84,8 +81,8 @@ final class FileDiskTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true,false", "false,false", "true,true", "false,true"})
-  void whatWasWrittenIsRead(boolean watches, boolean offloaded) throws Exception {
+  @ValueSource(booleans = {false, true})
+  void whatWasWrittenIsRead(boolean watches) throws Exception {
     List<ByteBuffer> written = new ArrayList<>();
     List<ByteBuffer> read = new ArrayList<>();
     for (int i = 0; i < PAGES; i++) {
@@ -93,10 +90,6 @@ final class FileDiskTest {
       read.add(page(-1));
     }
     try (FileDisk disk = open(watches)) {
-      DiskAccess.Loop other =
-          new DiskAccess.Loop(diskLoop, watches ? diskLoop : (_, _) -> Optional.empty());
-      disk.configure(
-          new DiskAccess(DiscardMode.NONE, () -> Optional.of(other).filter(_ -> offloaded)));
       forAllPages(written, (i, from, done) -> disk.write((long) i * PAGE_BYTES, from, done));
       forAllPages(read, (i, into, done) -> disk.read((long) i * PAGE_BYTES, into, done));
       forAllPages(written, (i, ignored, done) -> disk.sync(done));
@@ -163,7 +156,7 @@ final class FileDiskTest {
       assertThat(firstUnwritten(disk, pages(500, 501))).isEmpty();
 
       // More extents than one call returns.
-      disk.configure(new DiskAccess(DiscardMode.ALL, Optional::empty));
+      disk.discardAs(DiscardMode.ALL);
       CompletableFuture<Integer> errno = new CompletableFuture<>();
       loop.execute(() -> disk.discard(0, 500L * PAGE_BYTES, errno::complete));
       assertThat(errno.get()).isZero();
@@ -189,7 +182,7 @@ final class FileDiskTest {
   void aFileTakesDiscardsOnlyIfAsked() throws Exception {
     try (FileDisk disk = open(true)) {
       assertThat(disk.canDiscard()).isFalse();
-      disk.configure(new DiskAccess(DiscardMode.ALL, Optional::empty));
+      disk.discardAs(DiscardMode.ALL);
       assertThat(disk.canDiscard()).isTrue();
       disk.writeNow(0, page(0));
       disk.writeNow(PAGE_BYTES, page(1));

@@ -254,7 +254,7 @@ final class SimChecks {
     }
     StoreEngine engine =
         cluster.openEngine(
-            disks,
+            disks.stream().map(disk -> HostedDisk.on(events::after, disk)).toList(),
             disks.stream().map(disk -> SimDisks.blankMemory()).toList(),
             events::after,
             node.roster().copy());

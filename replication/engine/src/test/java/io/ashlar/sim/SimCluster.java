@@ -6,7 +6,6 @@ import io.ashlar.codec.BlockCipher;
 import io.ashlar.codec.BlockDecoder;
 import io.ashlar.codec.DataKey;
 import io.ashlar.codec.VolumeKey;
-import io.ashlar.env.Disk;
 import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
 import io.ashlar.model.Attachment;
@@ -597,7 +596,7 @@ public final class SimCluster {
   // ---- surroundings
 
   DiskPool openEngine(
-      List<? extends Disk> disks, List<ByteBuffer> memories, Timers timers, Roster roster) {
+      List<HostedDisk> disks, List<ByteBuffer> memories, Timers timers, Roster roster) {
     return SimStores.open(disks, memories, pool, timers, roster, options);
   }
 

@@ -1,7 +1,6 @@
 package io.ashlar.sim;
 
 import io.ashlar.env.Disk;
-import io.ashlar.env.Offload;
 import io.ashlar.env.UnwrittenSpace;
 import io.ashlar.env.UnwrittenSpace.Range;
 import java.io.IOException;
@@ -63,7 +62,6 @@ public final class SimDisk implements Disk {
   private long syncs;
   private long requests;
   private long writtenBytes;
-  private boolean offloads;
   private boolean vectored;
   private boolean syncsFail;
   private boolean broken;
@@ -132,7 +130,6 @@ public final class SimDisk implements Disk {
    */
   public SimDisk varied() {
     SimRng traits = rng.fork("traits");
-    offloads = traits.oneIn(2);
     vectored = traits.fork("vectored").oneIn(2);
     if (traits.fork("file").oneIn(3)) {
       preallocated(new SimExtents());
@@ -308,19 +305,6 @@ public final class SimDisk implements Disk {
   }
 
   @Override
-  public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {
-    read(
-        offsetBytes,
-        into,
-        errno -> {
-          if (errno == 0 && offloads && !rng.oneIn(4)) {
-            inspection.run();
-          }
-          done.done(errno);
-        });
-  }
-
-  @Override
   public void write(long offsetBytes, ByteBuffer from, Callback done) {
     writeVectored(offsetBytes, new ByteBuffer[] {from}, done);
   }
@@ -488,19 +472,6 @@ public final class SimDisk implements Disk {
           Optional<Range> found = it.firstUnwritten(within);
           later(0, () -> done.accept(found));
         });
-  }
-
-  @Override
-  public Optional<Offload> offload() {
-    return offloads
-        ? Optional.of((work, done) ->
-            later(
-                0,
-                () -> {
-                  work.run();
-                  later(0, done);
-                }))
-        : Optional.empty();
   }
 
   /** Or its process, or power, is gone. */

@@ -1,22 +1,19 @@
 package io.ashlar.sim;
 
 import io.ashlar.env.Connector;
-import io.ashlar.env.Disk;
-import io.ashlar.env.Offload;
-import io.ashlar.env.UnwrittenSpace;
+import io.ashlar.env.Timers;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.protocol.CompetingResync;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
-import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.StoreEngine;
+import io.ashlar.store.Strand;
 import io.ashlar.store.engine.LogStore;
 import io.ashlar.store.engine.StoreProbe;
 import io.ashlar.store.pool.DiskPool;
 import io.ashlar.wire.Message;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -52,6 +49,7 @@ public final class SimNode {
   private List<SimLoop> volumeLoops;
   private int connections;
   private int openings;
+  private int strands;
 
   /** Null while the simulator itself acts. */
   private SimLoop running;
@@ -192,7 +190,7 @@ public final class SimNode {
     NodePorts ports = ports(thisLife, storeLoop, "process").connectingOn(volumeLoops, connectors());
     engine =
         cluster.openEngine(
-            handles.stream().map(disk -> new ProcessDisk(disk, storeLoop)).toList(),
+            handles.stream().map(disk -> hosted(disk, ports.timers())).toList(),
             handles.stream().map(disk -> disks.memoryOf(disk.medium())).toList(),
             ports.timers(),
             roster.of(this, thisLife, cluster.events(), rng.fork("roster" + thisLife)));
@@ -206,6 +204,15 @@ public final class SimNode {
           .request();
     }
     cluster.nodeStarted(this);
+  }
+
+  /** A third of the processes have disk loops. */
+  private HostedDisk hosted(SimDisk disk, Timers timers) {
+    SimRng own = rng.fork("strands" + life);
+    if (!own.oneIn(3)) {
+      return new HostedDisk(new ProcessDisk(disk, storeLoop::run), timers, Strand.NONE);
+    }
+    return SimStrand.host(disk, timers, own.fork("disk" + strands++));
   }
 
   private void tickStores() {
@@ -501,112 +508,5 @@ public final class SimNode {
 
   Optional<SimClient> client() {
     return client.or(() -> route.flatMap(SimRoute::client));
-  }
-
-  /** The disk as one process sees it: completions reach only the process that asked. */
-  private static final class ProcessDisk implements Disk {
-    private final Disk disk;
-    private final SimLoop loop;
-
-    ProcessDisk(Disk disk, SimLoop loop) {
-      this.disk = disk;
-      this.loop = loop;
-    }
-
-    private Callback guarded(Callback done) {
-      return errno -> loop.run(() -> done.done(errno));
-    }
-
-    @Override
-    public long sizeBytes() {
-      return disk.sizeBytes();
-    }
-
-    @Override
-    public int alignment() {
-      return disk.alignment();
-    }
-
-    @Override
-    public void read(long offsetBytes, ByteBuffer into, Callback done) {
-      disk.read(offsetBytes, into, guarded(done));
-    }
-
-    @Override
-    public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {
-      disk.read(offsetBytes, into, inspection, guarded(done));
-    }
-
-    @Override
-    public void write(long offsetBytes, ByteBuffer from, Callback done) {
-      disk.write(offsetBytes, from, guarded(done));
-    }
-
-    @Override
-    public void writeSynced(long offsetBytes, ByteBuffer from, Callback done) {
-      disk.writeSynced(offsetBytes, from, guarded(done));
-    }
-
-    @Override
-    public boolean writesInPlace(ByteBuffer buffer) {
-      return disk.writesInPlace(buffer);
-    }
-
-    @Override
-    public void writeVectored(long offsetBytes, ByteBuffer[] parts, Callback done) {
-      disk.writeVectored(offsetBytes, parts, guarded(done));
-    }
-
-    @Override
-    public void sync(Callback done) {
-      disk.sync(guarded(done));
-    }
-
-    @Override
-    public void readNow(long offsetBytes, ByteBuffer into) throws java.io.IOException {
-      disk.readNow(offsetBytes, into);
-    }
-
-    @Override
-    public void writeNow(long offsetBytes, ByteBuffer from) throws java.io.IOException {
-      disk.writeNow(offsetBytes, from);
-    }
-
-    @Override
-    public void syncNow() throws java.io.IOException {
-      disk.syncNow();
-    }
-
-    @Override
-    public void discard(long offsetBytes, long lengthBytes) {
-      disk.discard(offsetBytes, lengthBytes);
-    }
-
-    @Override
-    public void discard(long offsetBytes, long lengthBytes, Callback done) {
-      disk.discard(offsetBytes, lengthBytes, guarded(done));
-    }
-
-    @Override
-    public boolean canDiscard() {
-      return disk.canDiscard();
-    }
-
-    @Override
-    public Optional<UnwrittenSpace> unwrittenSpace() {
-      return disk.unwrittenSpace()
-          .map(it ->
-              (within, done) -> it.findFirst(within, found -> loop.run(() -> done.accept(found))));
-    }
-
-    @Override
-    public Optional<Offload> offload() {
-      return disk.offload().map(it -> (work, done) -> it.beside(work, () -> loop.run(done)));
-    }
-
-    @Override
-    public void close() {
-      disk.close();
-    }
   }
 }

@@ -2,7 +2,6 @@ package io.ashlar.sim;
 
 import io.ashlar.block.PayloadPool;
 import io.ashlar.budget.NodeBudget;
-import io.ashlar.env.Disk;
 import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
 import io.ashlar.model.NodeId;
@@ -49,7 +48,7 @@ public final class SimStores {
   }
 
   static DiskPool open(
-      List<? extends Disk> disks,
+      List<HostedDisk> disks,
       List<ByteBuffer> memories,
       PayloadPool pool,
       Timers timers,
@@ -61,13 +60,15 @@ public final class SimStores {
       }
       List<LogStore> stores = new ArrayList<>();
       for (int i = 0; i < disks.size(); i++) {
+        HostedDisk hosted = disks.get(i);
+        if (options.writeBack()) {
+          hosted =
+              hosted.with(
+                  WriteBackDisk.open(hosted.disk(), memories.get(i), pool, hosted.timers()));
+        }
         stores.add(
-            LogStore.open(
-                options.writeBack()
-                    ? WriteBackDisk.open(disks.get(i), memories.get(i), pool, timers)
-                    : disks.get(i),
+            hosted.open(
                 pool,
-                timers,
                 new StoreOptions(MAP_CACHE_BYTES, SCRUB, options.largeEntries())
                     .within(
                         options.forgetful() ? StoreFixture.withCache(0) : BUDGET,

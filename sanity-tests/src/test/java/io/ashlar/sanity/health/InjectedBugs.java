@@ -28,9 +28,9 @@ import java.util.jar.Manifest;
 public final class InjectedBugs implements ClassFileTransformer, CodeTransform {
   private static final Map<String, String> METHODS =
       Map.of(
-          "io/ashlar/protocol/CoordinatorMachine", "tick",
-          "io/ashlar/protocol/ReplicaMachine", "received",
-          "io/ashlar/store/LogStore", "tick");
+          "io/ashlar/protocol/machine/CoordinatorMachine", "tick",
+          "io/ashlar/protocol/machine/ReplicaMachine", "received",
+          "io/ashlar/store/engine/LogStore", "tick");
 
   private InjectedBugs() {}
 

@@ -4,7 +4,6 @@ import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
-import io.ashlar.env.Offload;
 import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
 import io.ashlar.store.ReplicaStore.Callback;
@@ -23,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
@@ -210,15 +208,6 @@ public final class WriteBackDisk implements Disk {
       completeLater(done);
     } else {
       afterFlush(errno -> read(offsetBytes, into, done));
-    }
-  }
-
-  @Override
-  public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {
-    if (overlaps(offsetBytes, into.remaining())) {
-      read(offsetBytes, into, done);
-    } else {
-      disk.read(offsetBytes, into, inspection, done);
     }
   }
 
@@ -479,11 +468,6 @@ public final class WriteBackDisk implements Disk {
   @Override
   public boolean canDiscard() {
     return disk.canDiscard();
-  }
-
-  @Override
-  public Optional<Offload> offload() {
-    return disk.offload();
   }
 
   /** Unflushed writes stay in the buffer for the next open. */

@@ -17,6 +17,7 @@ import io.ashlar.store.StoreCounters;
 import io.ashlar.store.StoreEngine;
 import io.ashlar.store.StoreEngine.Space;
 import io.ashlar.store.StoreOptions;
+import io.ashlar.store.Strand;
 import io.ashlar.store.cache.WriteBackDisk;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.log.Append;
@@ -42,7 +43,8 @@ import java.util.TreeSet;
  * the log and the background work.
  *
  * <p>Invariant: a failed write or sync is final, and all pending and later operations get FAILED. A
- * failed read only makes its blocks CORRUPT. Loop thread only; deterministic given its ports.
+ * failed read only makes its blocks CORRUPT. Deterministic given its ports. The public methods pass
+ * through the {@link Strand}; the replicas, the counters and the scheduler must be used within it.
  */
 public final class LogStore implements StoreEngine {
 
@@ -60,6 +62,7 @@ public final class LogStore implements StoreEngine {
   private final TreeSet<VolumeId> creating = new TreeSet<>();
   private final Recovery.Stats opened;
   private Runnable whenFailed = () -> {};
+  private Strand strand = Strand.NONE;
 
   private LogStore(
       DiskScheduler scheduler,
@@ -106,6 +109,28 @@ public final class LogStore implements StoreEngine {
     return new LogStore(scheduler, pool, timers, found, options);
   }
 
+  /** Call before any other use, with the strand whose timers the store was opened with. */
+  public void runOn(Strand its) {
+    strand = its;
+  }
+
+  public Strand strand() {
+    return strand;
+  }
+
+  /** Passes a callback to the pool's loop, unless the store is closed first. Within the strand. */
+  public void complete(Runnable callback) {
+    strand.complete(() -> {
+      if (!status.isClosed()) {
+        callback.run();
+      }
+    });
+  }
+
+  private ReplicaStore.Callback completing(ReplicaStore.Callback done) {
+    return result -> complete(() -> done.done(result));
+  }
+
   @Override
   public void listen(Listener listener) {
     // A single disk fails as a whole, so there are no partial losses to report.
@@ -121,7 +146,7 @@ public final class LogStore implements StoreEngine {
 
   /** Every later recovery of this disk reaches this LSN. A copy that does not is outdated. */
   public long durableLsn() {
-    return engine.durableLsn();
+    return strand.get(engine::durableLsn);
   }
 
   public StoreCounters counters() {
@@ -135,14 +160,15 @@ public final class LogStore implements StoreEngine {
 
   public DiskActivity activity() {
     MapCache cache = engine.cache;
-    return new DiskActivity(
-        cache.lookups(),
-        cache.misses(),
-        cache.usedBytes(),
-        cache.limitBytes(),
-        cache.bufferBudget().updates(),
-        disk.threadTransfers(),
-        engine.scheduler.device().syncs());
+    return strand.get(() ->
+        new DiskActivity(
+            cache.lookups(),
+            cache.misses(),
+            cache.usedBytes(),
+            cache.limitBytes(),
+            cache.bufferBudget().updates(),
+            disk.threadTransfers(),
+            engine.scheduler.device().syncs()));
   }
 
   BulkBudget bulkBudget() {
@@ -172,19 +198,21 @@ public final class LogStore implements StoreEngine {
 
   /** Requests a checkpoint, which shortens the next recovery. */
   public void checkpoint() {
-    engine.checkpointer.start();
+    strand.run(engine.checkpointer::start);
   }
 
   /** Returns borrowed cache, and takes a checkpoint once writes have ceased. Call every second. */
   public void tick() {
-    if (status.isRunning()) {
-      engine.tick();
-    }
+    strand.run(() -> {
+      if (status.isRunning()) {
+        engine.tick();
+      }
+    });
   }
 
   /** The heap that this disk needs now, without its cached index pages. */
   public long heapBytes() {
-    return engine.heapBytes();
+    return strand.get(engine::heapBytes);
   }
 
   /**
@@ -193,22 +221,23 @@ public final class LogStore implements StoreEngine {
    * @param done also runs if the disk fails, or has no space for a checkpoint
    */
   public void park(Runnable done) {
-    engine.park(() -> timers.after(0, done));
+    strand.run(() -> engine.park(() -> timers.after(0, () -> strand.complete(done))));
   }
 
   /** Like {@link #park}, but the store keeps working. */
   public void checkpointIfChanged(Runnable done) {
-    engine.checkpointIfChanged(() -> timers.after(0, done));
+    strand.run(
+        () -> engine.checkpointIfChanged(() -> timers.after(0, () -> strand.complete(done))));
   }
 
   /** The length of the disk that superblocks and segments cover. */
   public long formattedBytes() {
-    return engine.growth.formattedBytes();
+    return strand.get(engine.growth::formattedBytes);
   }
 
   /**
    * Takes the space between {@link #formattedBytes} and the disk's current size into use, online
-   * and crash-safely. One call at a time.
+   * and crash-safely. One call at a time, within the strand.
    *
    * @param done runs when the space is usable, possibly inside the call; never if the disk fails or
    *     is closed
@@ -222,7 +251,8 @@ public final class LogStore implements StoreEngine {
     if (diskBytes <= formattedBytes()) {
       return 0;
     }
-    return budget.gainBlocks(engine.growth.fitting(diskBytes)) << Format.PAGE_SHIFT;
+    return strand.get(() -> budget.gainBlocks(engine.growth.fitting(diskBytes)))
+        << Format.PAGE_SHIFT;
   }
 
   Segments segments() {
@@ -243,16 +273,20 @@ public final class LogStore implements StoreEngine {
 
   @Override
   public Collection<LogReplica> replicas() {
-    return List.copyOf(replicas.values());
+    return strand.get(() -> List.copyOf(replicas.values()));
   }
 
   @Override
   public Optional<LogReplica> replica(VolumeId volume) {
-    return Optional.ofNullable(replicas.get(volume));
+    return strand.get(() -> Optional.ofNullable(replicas.get(volume)));
   }
 
   @Override
   public void create(ReplicaMeta meta, ReplicaStore.Callback done) {
+    strand.run(() -> createNow(meta, completing(done)));
+  }
+
+  private void createNow(ReplicaMeta meta, ReplicaStore.Callback done) {
     VolumeId volume = meta.volume();
     check(
         !replicas.containsKey(volume) && creating.add(volume),
@@ -285,6 +319,10 @@ public final class LogStore implements StoreEngine {
 
   @Override
   public void delete(VolumeId volume, ReplicaStore.Callback done) {
+    strand.run(() -> deleteNow(volume, completing(done)));
+  }
+
+  private void deleteNow(VolumeId volume, ReplicaStore.Callback done) {
     LogReplica replica = replicas.remove(volume);
     if (replica == null) {
       status.later(done, status.isFailed() ? Result.FAILED : Result.OK);
@@ -319,6 +357,10 @@ public final class LogStore implements StoreEngine {
 
   @Override
   public Space space() {
+    return strand.get(this::measureSpace);
+  }
+
+  private Space measureSpace() {
     long mapped = 0;
     for (LogReplica replica : replicas.values()) {
       mapped += replica.mappedBlocks() + replica.content().snapshots().mappedBlocks();
@@ -332,22 +374,26 @@ public final class LogStore implements StoreEngine {
 
   @Override
   public boolean failed() {
-    return status.isFailed();
+    return strand.get(status::isFailed);
   }
 
   /** Sets the task that is scheduled on the loop when the disk fails. */
   public void whenFailed(Runnable task) {
-    whenFailed = task;
+    strand.run(() -> whenFailed = () -> complete(task));
   }
 
   /** The reason for the failure, or an empty string. */
   public String failure() {
-    return status.failure();
+    return strand.get(status::failure);
   }
 
   /** Stops immediately, without a final sync or further callbacks. */
   @Override
   public void close() {
+    strand.run(this::closeNow);
+  }
+
+  private void closeNow() {
     if (!status.isClosed()) {
       status.close();
       engine.cache.stop();

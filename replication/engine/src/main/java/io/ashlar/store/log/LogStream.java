@@ -7,7 +7,6 @@ import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.schedule.DiskSharing;
 import io.ashlar.store.schedule.FairQueue;
 import io.ashlar.store.segment.SegmentReserve;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +21,6 @@ import java.util.Optional;
 public final class LogStream {
 
   private static final int PROGRESS_ENTRIES_MAX = 16;
-
-  /** A smaller batch is copied faster than it is handed to another thread. */
-  private static final int OFFLOADED_BYTES_MIN = 64 << 10;
 
   /**
    * Measured with writes of 1 MiB to three copies on one disk: 3, 4, 8 and 16 are the same, with 1
@@ -296,16 +292,8 @@ public final class LogStream {
     Payload buffer = batch.seal(sequence.nextLsn());
     // Only the last append can still be queued, where stop() would release it.
     Runnable release = batch.runs.getLast().append.retainPayload();
-    ByteBuffer into = buffer.view();
-    if (buffer.lengthBytes() > OFFLOADED_BYTES_MIN && writer.offload().isPresent()) {
-      writer
-          .offload()
-          .get()
-          .beside(() -> batch.copyPayloads(into), () -> write(batch, buffer, release));
-    } else {
-      batch.copyPayloads(into);
-      write(batch, buffer, release);
-    }
+    batch.copyPayloads(buffer.view());
+    write(batch, buffer, release);
     return true;
   }
 

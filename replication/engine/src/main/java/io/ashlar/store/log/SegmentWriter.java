@@ -5,7 +5,6 @@ import static io.ashlar.store.format.Format.PAGE_BYTES;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
-import io.ashlar.env.Offload;
 import io.ashlar.store.PackedList;
 import io.ashlar.store.WriteCause;
 import io.ashlar.store.format.BatchHeader;
@@ -17,7 +16,6 @@ import io.ashlar.store.segment.SegmentReserve;
 import io.ashlar.store.segment.Segments;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 
 /**
@@ -223,10 +221,6 @@ public final class SegmentWriter {
 
   void count(WriteCause cause, long bytes) {
     host.written(cause, bytes);
-  }
-
-  Optional<Offload> offload() {
-    return shared.disk.offload();
   }
 
   /** Advances the applied position past the oldest in-flight batch. */

@@ -5,6 +5,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.store.BalancePlan;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.Result;
+import io.ashlar.store.engine.LogStore;
 import io.ashlar.store.pool.BalancePlanner.Move;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -152,7 +153,8 @@ final class DiskBalancer {
     @Override
     public void extentCopied(int bytes, Callback next) {
       copiedBytes += bytes;
-      move.from().store().counters().balanced(bytes);
+      LogStore source = move.from().store();
+      source.strand().post(() -> source.counters().balanced(bytes));
       pool.after(
           pauseNanos(bytes),
           () -> {

@@ -30,7 +30,7 @@ final class DiskLifecycle {
   }
 
   void add(LogStore store, ReplicaStore.Callback done) {
-    PoolDisk disk = new PoolDisk(store);
+    PoolDisk disk = new PoolDisk(pool, store);
     boolean refused =
         pool.disks().size() >= Spread.DISKS_MAX
             || pool.diskIds().contains(disk.id())

@@ -15,7 +15,6 @@ import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.StoreEngine;
 import io.ashlar.store.StoreEngine.Space;
 import io.ashlar.store.StoreOpenException;
-import io.ashlar.store.engine.LogReplica;
 import io.ashlar.store.engine.LogStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -75,12 +74,12 @@ public final class DiskPool implements StoreEngine {
   }
 
   private void load(List<LogStore> stores) throws IOException {
-    stores.forEach(store -> attach(new PoolDisk(store)));
+    stores.forEach(store -> attach(new PoolDisk(this, store)));
     List<Long> present = diskIds();
     OpeningChecks.checkDiskIds(present);
-    Map<VolumeId, Map<PoolDisk, LogReplica>> found = new TreeMap<>();
+    Map<VolumeId, Map<PoolDisk, Part>> found = new TreeMap<>();
     for (PoolDisk disk : disks) {
-      for (LogReplica part : disk.store().replicas()) {
+      for (Part part : disk.openParts()) {
         found.computeIfAbsent(part.meta().volume(), v -> new LinkedHashMap<>()).put(disk, part);
       }
     }

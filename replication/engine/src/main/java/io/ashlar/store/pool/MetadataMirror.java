@@ -6,7 +6,6 @@ import io.ashlar.model.Spread;
 import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.Result;
-import io.ashlar.store.engine.LogReplica;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -34,7 +33,7 @@ final class MetadataMirror {
   }
 
   private final DiskPool pool;
-  private final Map<PoolDisk, LogReplica> parts;
+  private final Map<PoolDisk, Part> parts;
   private final Runnable changed;
   private final ArrayDeque<Change> changes = new ArrayDeque<>();
   private ReplicaMeta durable;
@@ -54,7 +53,7 @@ final class MetadataMirror {
    */
   MetadataMirror(
       DiskPool pool,
-      Map<PoolDisk, LogReplica> parts,
+      Map<PoolDisk, Part> parts,
       ReplicaMeta found,
       boolean settled,
       boolean provisional,
@@ -173,13 +172,13 @@ final class MetadataMirror {
    */
   private void writeAll(ReplicaMeta full, PoolDisk except, Change change) {
     // Map.copyOf iterates in a random order, which would break deterministic simulation.
-    Map<PoolDisk, LogReplica> there = new LinkedHashMap<>(parts);
+    Map<PoolDisk, Part> there = new LinkedHashMap<>(parts);
     there.remove(except);
     there.keySet().removeIf(PoolDisk::isOffline); // deleted replicas are not notified of failures
     FanIn written =
         new FanIn(
             there.size() + 1, ignored -> pool.roster().whenDurable(() -> written(full, change)));
-    for (Map.Entry<PoolDisk, LogReplica> part : there.entrySet()) {
+    for (Map.Entry<PoolDisk, Part> part : there.entrySet()) {
       PoolDisk disk = part.getKey();
       part.getValue()
           .persistMeta(full, disk.track(result -> written.done(pool.observe(disk, result))));

@@ -5,7 +5,6 @@ import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Spread;
 import io.ashlar.model.VolumeId;
 import io.ashlar.store.StoreOpenException;
-import io.ashlar.store.engine.LogReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +29,9 @@ final class OpeningChecks {
     }
   }
 
-  static void requireAllDisks(Map<VolumeId, Map<PoolDisk, LogReplica>> found, List<Long> present)
+  static void requireAllDisks(Map<VolumeId, Map<PoolDisk, Part>> found, List<Long> present)
       throws StoreOpenException {
-    for (Map<PoolDisk, LogReplica> parts : found.values()) {
+    for (Map<PoolDisk, Part> parts : found.values()) {
       ReplicaMeta meta = PoolReplica.newest(parts.values()).meta();
       List<Long> missing = new ArrayList<>(meta.spread().disks());
       missing.removeAll(present);
@@ -75,10 +74,10 @@ final class OpeningChecks {
     return ids.stream().map("%016x"::formatted).collect(Collectors.joining(", "));
   }
 
-  static int highestEpoch(Map<VolumeId, Map<PoolDisk, LogReplica>> found) {
+  static int highestEpoch(Map<VolumeId, Map<PoolDisk, Part>> found) {
     int highest = 0;
-    for (Map<PoolDisk, LogReplica> parts : found.values()) {
-      for (LogReplica part : parts.values()) {
+    for (Map<PoolDisk, Part> parts : found.values()) {
+      for (Part part : parts.values()) {
         highest = Math.max(highest, (int) (part.meta().spread().sequence() >>> Integer.SIZE));
       }
     }

@@ -16,7 +16,6 @@ import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
 import io.ashlar.store.UnderWay;
-import io.ashlar.store.engine.LogReplica;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,7 +32,7 @@ import java.util.function.Supplier;
 final class PoolReads {
   /** A read or peek of one part. */
   interface PartRead {
-    void at(LogReplica part, long firstBlock, int count, ReadCallback done);
+    void at(Part part, long firstBlock, int count, ReadCallback done);
   }
 
   private final DiskPool pool;
@@ -121,7 +120,7 @@ final class PoolReads {
   /** Queries the part that owns a range. */
   private <T> void query(
       DiskRange range,
-      BiConsumer<LogReplica, BiConsumer<Result, T>> query,
+      BiConsumer<Part, BiConsumer<Result, T>> query,
       Supplier<T> ifUnallocated,
       BiConsumer<Result, T> done) {
     if (range.disk() != null && parts.has(range.disk())) {
@@ -180,7 +179,7 @@ final class PoolReads {
   }
 
   /** Ignores partial copies and leftovers of moves. */
-  private void addOwn(ShardRouter asked, LogReplica part, TailEntry entry, List<TailEntry> tail) {
+  private void addOwn(ShardRouter asked, Part part, TailEntry entry, List<TailEntry> tail) {
     for (DiskRange range : asked.split(entry.firstBlock(), entry.endBlock())) {
       if (parts.on(range.disk()) == part) {
         long later = entry.tombstone() ? 0 : range.first() - entry.firstBlock();
@@ -193,7 +192,7 @@ final class PoolReads {
 
   long highestVersion() {
     long highest = 0;
-    for (LogReplica part : parts.all()) {
+    for (Part part : parts.all()) {
       highest = Math.max(highest, part.highestVersion());
     }
     return highest;
@@ -231,7 +230,7 @@ final class PoolReads {
 
   /** Round robin, so that one disk cannot starve the others' repairs. */
   OptionalLong damagedExtent() {
-    List<LogReplica> all = List.copyOf(parts.all());
+    List<Part> all = List.copyOf(parts.all());
     for (int i = 0; i < all.size(); i++) {
       OptionalLong found = all.get(Math.floorMod(damagedTurn++, all.size())).damagedExtent();
       if (found.isPresent()) {
@@ -251,11 +250,11 @@ final class PoolReads {
 
   /** A moving shard counts twice. */
   long mappedBlocks() {
-    return parts.all().stream().mapToLong(LogReplica::mappedBlocks).sum();
+    return parts.all().stream().mapToLong(Part::mappedBlocks).sum();
   }
 
   /** A moving shard counts twice. */
   long storedBytes() {
-    return parts.all().stream().mapToLong(LogReplica::storedBytes).sum();
+    return parts.all().stream().mapToLong(Part::storedBytes).sum();
   }
 }

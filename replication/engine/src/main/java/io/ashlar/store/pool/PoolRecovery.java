@@ -10,7 +10,6 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.Result;
-import io.ashlar.store.engine.LogReplica;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +26,7 @@ final class PoolRecovery {
   private record Drop(PoolDisk disk, long firstBlock, long endBlock) {}
 
   private final DiskPool pool;
-  private final Map<PoolDisk, LogReplica> parts;
+  private final Map<PoolDisk, Part> parts;
   private final List<PoolDisk> deleted = new ArrayList<>();
   private final List<PoolDisk> created = new ArrayList<>();
   private final List<Drop> drops = new ArrayList<>();
@@ -41,7 +40,7 @@ final class PoolRecovery {
    * @param parts updated in place: other incarnations are removed, and new parts added
    * @param stayed the disks that were continuously in the roster
    */
-  PoolRecovery(DiskPool pool, Map<PoolDisk, LogReplica> parts, Roster.Known stayed) {
+  PoolRecovery(DiskPool pool, Map<PoolDisk, Part> parts, Roster.Known stayed) {
     this.pool = pool;
     this.parts = parts;
     this.meta = PoolReplica.newest(parts.values()).meta();
@@ -85,7 +84,7 @@ final class PoolRecovery {
   }
 
   private void planOldIncarnations() {
-    for (Map.Entry<PoolDisk, LogReplica> part : new LinkedHashMap<>(parts).entrySet()) {
+    for (Map.Entry<PoolDisk, Part> part : new LinkedHashMap<>(parts).entrySet()) {
       ReplicaMeta its = part.getValue().meta();
       if (its.incarnation() != meta.incarnation() || its.replica() != meta.replica()) {
         deleted.add(part.getKey());
@@ -108,7 +107,7 @@ final class PoolRecovery {
    * The newest table overrides the disk's own. That is safe because a new shard goes only to a disk
    * without leftovers, and a move copies all data before the switch.
    */
-  private void planLeftovers(PoolDisk disk, LogReplica part) {
+  private void planLeftovers(PoolDisk disk, Part part) {
     Spread newest = meta.spread();
     needed |= part.meta().spread().sequence() != newest.sequence();
     long from = 0;
@@ -123,13 +122,12 @@ final class PoolRecovery {
 
   /** Keeps the snapshots that all disks with shards have; any other was never committed. */
   private void planSnapshots() {
-    List<LogReplica> withShards =
+    List<Part> withShards =
         parts.entrySet().stream()
             .filter(part -> hasShards(part.getKey()))
             .map(Map.Entry::getValue)
             .toList();
-    LogReplica first =
-        withShards.isEmpty() ? PoolReplica.newest(parts.values()) : withShards.getFirst();
+    Part first = withShards.isEmpty() ? PoolReplica.newest(parts.values()) : withShards.getFirst();
     snapshots = new ArrayList<>(first.snapshots());
     withShards.forEach(part -> snapshots.retainAll(part.snapshots()));
     needed |= parts.values().stream().anyMatch(part -> !part.snapshots().equals(snapshots));
@@ -144,7 +142,7 @@ final class PoolRecovery {
     return snapshots;
   }
 
-  private void drop(PoolDisk disk, LogReplica part, long firstBlock, long endBlock) {
+  private void drop(PoolDisk disk, Part part, long firstBlock, long endBlock) {
     if (firstBlock < endBlock && part.holdsAnything(firstBlock, endBlock)) {
       drops.add(new Drop(disk, firstBlock, endBlock));
       needed = true;
@@ -160,7 +158,7 @@ final class PoolRecovery {
     boolean known = false;
     boolean broken = false;
     long newest = meta.spread().sequence();
-    for (Map.Entry<PoolDisk, LogReplica> part : parts.entrySet()) {
+    for (Map.Entry<PoolDisk, Part> part : parts.entrySet()) {
       ReplicaMeta its = part.getValue().meta();
       meta =
           meta.withProgress(
@@ -185,7 +183,7 @@ final class PoolRecovery {
     long claimed = meta.durableVersion();
     long lowest = claimed;
     long held = Version.NONE;
-    for (Map.Entry<PoolDisk, LogReplica> part : parts.entrySet()) {
+    for (Map.Entry<PoolDisk, Part> part : parts.entrySet()) {
       held = Math.max(held, part.getValue().highestVersion());
       if (hasShards(part.getKey())) {
         lowest = Math.min(lowest, part.getValue().meta().durableVersion());
@@ -241,7 +239,7 @@ final class PoolRecovery {
   }
 
   private void drop(Drop drop, Callback done) {
-    LogReplica part = parts.get(drop.disk);
+    Part part = parts.get(drop.disk);
     if (part == null) {
       pool.later(() -> done.done(Result.GONE));
     } else {
@@ -262,7 +260,7 @@ final class PoolRecovery {
 
   /** A part without shards recreates all snapshots, since it may lack older ones. */
   private void align(PoolDisk disk, Callback done) {
-    LogReplica part = parts.get(disk);
+    Part part = parts.get(disk);
     Callback seen = disk.track(result -> done.done(pool.observe(disk, result)));
     if (part == null || part.snapshots().equals(snapshots)) {
       pool.later(() -> seen.done(Result.OK));
@@ -281,7 +279,7 @@ final class PoolRecovery {
             meta,
             result -> {
               if (result == Result.OK && !disk.isOffline()) {
-                parts.put(disk, disk.store().replica(volume).orElseThrow());
+                parts.put(disk, disk.newPart(volume));
               }
               done.done(result);
             });

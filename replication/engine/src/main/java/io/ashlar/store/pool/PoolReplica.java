@@ -74,9 +74,9 @@ public final class PoolReplica implements ReplicaStore {
    * @param found its parts on the present disks
    * @param stayed the disks that were continuously in the roster
    */
-  PoolReplica(DiskPool pool, Map<PoolDisk, LogReplica> found, Roster.Known stayed) {
+  PoolReplica(DiskPool pool, Map<PoolDisk, Part> found, Roster.Known stayed) {
     this.pool = pool;
-    Map<PoolDisk, LogReplica> byDisk = new LinkedHashMap<>(found);
+    Map<PoolDisk, Part> byDisk = new LinkedHashMap<>(found);
     this.parts = new ReplicaParts(pool, byDisk);
     this.reads = new PoolReads(pool, parts, router);
     this.recovery = new PoolRecovery(pool, byDisk, stayed);
@@ -91,7 +91,7 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   /** The part with the highest metadata sequence. */
-  static LogReplica newest(Collection<LogReplica> parts) {
+  static Part newest(Collection<Part> parts) {
     return parts.stream()
         .max(Comparator.comparingLong(part -> part.meta().spread().sequence()))
         .orElseThrow();
@@ -141,7 +141,7 @@ public final class PoolReplica implements ReplicaStore {
             result -> {
               creatingOn.remove(disk);
               if (result == Result.OK && !disk.isOffline()) {
-                parts.put(disk, disk.store().replica(meta().volume()).orElseThrow());
+                parts.put(disk, disk.newPart(meta().volume()));
                 reservation.add(disk, parts.on(disk));
                 parts
                     .on(disk)
@@ -216,14 +216,14 @@ public final class PoolReplica implements ReplicaStore {
     state.handOver(owner, step, done);
   }
 
-  LogReplica partOn(PoolDisk disk) {
+  Part partOn(PoolDisk disk) {
     return parts.on(disk);
   }
 
-  /** The part with this block; null if the shard is unallocated or its disk is missing. */
+  /** For inspection. Null if the block's shard is unallocated or its disk is missing. */
   public LogReplica partOf(long block) {
     PoolDisk disk = router.diskOf(block);
-    return disk == null ? null : parts.on(disk);
+    return disk == null || parts.on(disk) == null ? null : parts.on(disk).log();
   }
 
   // ---- moving shards
@@ -300,7 +300,7 @@ public final class PoolReplica implements ReplicaStore {
     return router.move().map(move -> usage(move.duplicate(), move.shard())).orElse(RangeUsage.NONE);
   }
 
-  private RangeUsage usage(LogReplica part, int shard) {
+  private RangeUsage usage(Part part, int shard) {
     return parts.all().contains(part)
         ? part.usage(spread().firstBlock(shard), spread().endBlock(shard))
         : RangeUsage.NONE;
@@ -334,7 +334,7 @@ public final class PoolReplica implements ReplicaStore {
   // ---- dispatch
 
   private interface PieceWrite {
-    void at(LogReplica part, DiskRange range, Callback partDone);
+    void at(Part part, DiskRange range, Callback partDone);
   }
 
   /**
@@ -402,7 +402,7 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public boolean lacksTailMarks() {
-    return parts.all().stream().anyMatch(LogReplica::lacksTailMarks);
+    return parts.all().stream().anyMatch(Part::lacksTailMarks);
   }
 
   @Override
@@ -522,7 +522,7 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   private static void raise(
-      LogReplica part, DiskRange range, long[] extents, long[] versions, Callback partDone) {
+      Part part, DiskRange range, long[] extents, long[] versions, Callback partDone) {
     List<Integer> mine = new ArrayList<>();
     for (int i = 0; i < extents.length; i++) {
       long block = extents[i] << EXTENT_SHIFT;
@@ -550,13 +550,13 @@ public final class PoolReplica implements ReplicaStore {
   @Override
   public void sync(Callback done) {
     parts.onAll(
-        LogReplica::sync,
+        Part::sync,
         result -> done.done(result == Result.OK && !isComplete() ? Result.GONE : result));
   }
 
   @Override
   public void vouch(Callback done) {
-    parts.onAll(LogReplica::vouchIfChanged, done);
+    parts.onAll(Part::vouchIfChanged, done);
   }
 
   // ---- snapshots
@@ -586,7 +586,7 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public void read(long firstBlock, int count, ReadCallback done) {
-    reads.read(firstBlock, count, LogReplica::read, done);
+    reads.read(firstBlock, count, Part::read, done);
   }
 
   @Override
@@ -605,7 +605,7 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public boolean isBusyWithOthers() {
-    for (LogReplica part : parts.all()) {
+    for (Part part : parts.all()) {
       if (part.isBusyWithOthers()) {
         return true;
       }
@@ -615,13 +615,13 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public long durableWriteNanos() {
-    return parts.all().stream().mapToLong(LogReplica::durableWriteNanos).max().orElse(0);
+    return parts.all().stream().mapToLong(Part::durableWriteNanos).max().orElse(0);
   }
 
   @Override
   public long deviceLatencyNanos() {
     long highest = 0;
-    for (LogReplica part : parts.all()) {
+    for (Part part : parts.all()) {
       highest = Math.max(highest, part.deviceLatencyNanos());
     }
     return highest;
@@ -629,14 +629,12 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public long stalledNanos() {
-    return parts.all().stream()
-        .mapToLong(LogReplica::stalledNanos)
-        .reduce(MonitoredDisk.IDLE, Math::max);
+    return parts.all().stream().mapToLong(Part::stalledNanos).reduce(MonitoredDisk.IDLE, Math::max);
   }
 
   @Override
   public void peek(long firstBlock, int count, ReadCallback done) {
-    reads.read(firstBlock, count, LogReplica::peek, done);
+    reads.read(firstBlock, count, Part::peek, done);
   }
 
   @Override
@@ -679,7 +677,7 @@ public final class PoolReplica implements ReplicaStore {
   @Override
   public BulkBudget bulkBudget() {
     return parts.all().stream()
-        .map(LogReplica::bulkBudget)
+        .map(Part::bulkBudget)
         .min(Comparator.comparingInt(BulkBudget::cachedExtents))
         .orElse(BulkBudget.NONE);
   }
@@ -703,13 +701,13 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public long snapshotStoredBytes() {
-    long all = parts.all().stream().mapToLong(LogReplica::snapshotStoredBytes).sum();
+    long all = parts.all().stream().mapToLong(Part::snapshotStoredBytes).sum();
     return Math.max(0, all - duplicate().snapshotBytes());
   }
 
   @Override
   public long snapshotBlocks() {
-    long all = parts.all().stream().mapToLong(LogReplica::snapshotBlocks).sum();
+    long all = parts.all().stream().mapToLong(Part::snapshotBlocks).sum();
     return Math.max(0, all - duplicate().snapshotBlocks());
   }
 
@@ -720,8 +718,7 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public Map<Integer, Long> reclaimableBytes() {
-    List<Map<Integer, Long>> ofParts =
-        parts.all().stream().map(LogReplica::reclaimableBytes).toList();
+    List<Map<Integer, Long>> ofParts = parts.all().stream().map(Part::reclaimableBytes).toList();
     Map<Integer, Long> total = new TreeMap<>();
     ofParts.forEach(part -> part.forEach((number, bytes) -> total.merge(number, bytes, Long::sum)));
     ofParts.forEach(part -> total.keySet().retainAll(part.keySet()));

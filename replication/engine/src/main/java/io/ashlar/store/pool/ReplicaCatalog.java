@@ -9,7 +9,6 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
-import io.ashlar.store.engine.LogReplica;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,7 @@ final class ReplicaCatalog {
     this.options = options;
   }
 
-  void restore(Map<VolumeId, Map<PoolDisk, LogReplica>> found, Known roster) {
+  void restore(Map<VolumeId, Map<PoolDisk, Part>> found, Known roster) {
     found.forEach((volume, parts) -> replicas.put(volume, new PoolReplica(pool, parts, roster)));
   }
 
@@ -83,7 +82,7 @@ final class ReplicaCatalog {
             .naming(pool.diskIds())
             .withSequence(pool.roster().firstSequence());
     ReplicaMeta full = meta.withSpread(spread);
-    Map<PoolDisk, LogReplica> parts = new LinkedHashMap<>();
+    Map<PoolDisk, Part> parts = new LinkedHashMap<>();
     List<PoolDisk> all = pool.disks();
     ReplicaStore.Callback ended =
         result -> {
@@ -109,7 +108,7 @@ final class ReplicaCatalog {
           full,
           result -> {
             if (result == Result.OK && !disk.isOffline()) {
-              parts.put(disk, disk.store().replica(volume).orElseThrow());
+              parts.put(disk, disk.newPart(volume));
             }
             made.done(result);
           });

@@ -3,7 +3,6 @@ package io.ashlar.store.pool;
 import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.Result;
-import io.ashlar.store.engine.LogReplica;
 import io.ashlar.store.schedule.IoClass;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -15,15 +14,15 @@ import java.util.function.Consumer;
 /** A replica's part on each disk, with fan-out over them. Loop thread only. */
 final class ReplicaParts {
   private final DiskPool pool;
-  private final Map<PoolDisk, LogReplica> byDisk;
+  private final Map<PoolDisk, Part> byDisk;
 
   /** The map is shared, not copied. */
-  ReplicaParts(DiskPool pool, Map<PoolDisk, LogReplica> byDisk) {
+  ReplicaParts(DiskPool pool, Map<PoolDisk, Part> byDisk) {
     this.pool = pool;
     this.byDisk = byDisk;
   }
 
-  void put(PoolDisk disk, LogReplica part) {
+  void put(PoolDisk disk, Part part) {
     byDisk.put(disk, part);
   }
 
@@ -41,7 +40,7 @@ final class ReplicaParts {
   }
 
   /** Null if there is none. */
-  LogReplica on(PoolDisk disk) {
+  Part on(PoolDisk disk) {
     return byDisk.get(disk);
   }
 
@@ -49,17 +48,17 @@ final class ReplicaParts {
     return byDisk.keySet();
   }
 
-  Collection<LogReplica> all() {
+  Collection<Part> all() {
     return byDisk.values();
   }
 
-  void forEach(BiConsumer<PoolDisk, LogReplica> task) {
+  void forEach(BiConsumer<PoolDisk, Part> task) {
     byDisk.forEach(task);
   }
 
   /** Runs an operation on every working disk, including those without shards. */
-  void onAll(BiConsumer<LogReplica, Callback> operation, Callback done) {
-    Map<PoolDisk, LogReplica> there = new LinkedHashMap<>(byDisk);
+  void onAll(BiConsumer<Part, Callback> operation, Callback done) {
+    Map<PoolDisk, Part> there = new LinkedHashMap<>(byDisk);
     there.keySet().removeIf(PoolDisk::isOffline);
     FanIn gather = new FanIn(there.size() + 1, done);
     there.forEach((disk, part) -> operation.accept(part, tracked(disk, gather)));
@@ -82,7 +81,7 @@ final class ReplicaParts {
       work.accept(() -> {});
     } else {
       Runnable started = disk.track();
-      disk.store().scheduler().admit(ioClass, bytes, work.andThen(_ -> started.run()));
+      disk.admit(ioClass, bytes, work.andThen(_ -> started.run()));
     }
   }
 }

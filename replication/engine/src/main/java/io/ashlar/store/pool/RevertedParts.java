@@ -2,7 +2,6 @@ package io.ashlar.store.pool;
 
 import io.ashlar.env.Roster;
 import io.ashlar.model.ReplicaMeta;
-import io.ashlar.store.engine.LogReplica;
 import java.util.Map;
 
 /**
@@ -11,12 +10,12 @@ import java.util.Map;
  *
  * @param stayed the disks that were continuously in the roster
  */
-record RevertedParts(Map<PoolDisk, LogReplica> parts, Roster.Known stayed) {
+record RevertedParts(Map<PoolDisk, Part> parts, Roster.Known stayed) {
   /** Returns the recovered metadata, which is incomplete or unclean if a disk may lack writes. */
   ReplicaMeta judge(ReplicaMeta recovered) {
     ReplicaMeta newest = PoolReplica.newest(parts.values()).meta();
     ReplicaMeta judged = recovered;
-    for (Map.Entry<PoolDisk, LogReplica> part : parts.entrySet()) {
+    for (Map.Entry<PoolDisk, Part> part : parts.entrySet()) {
       long disk = part.getKey().id();
       ReplicaMeta its = part.getValue().meta();
       long missedChanges = newest.spread().sequence() - its.spread().sequence();

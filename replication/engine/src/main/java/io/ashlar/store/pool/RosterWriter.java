@@ -3,7 +3,6 @@ package io.ashlar.store.pool;
 import io.ashlar.env.Roster;
 import io.ashlar.env.Roster.Known;
 import io.ashlar.model.VolumeId;
-import io.ashlar.store.engine.LogReplica;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,8 +34,7 @@ final class RosterWriter {
   }
 
   /** Removes the absent disks from the roster, and returns it. Blocking. */
-  Known open(Map<VolumeId, Map<PoolDisk, LogReplica>> found, List<Long> present)
-      throws IOException {
+  Known open(Map<VolumeId, Map<PoolDisk, Part>> found, List<Long> present) throws IOException {
     Optional<Known> known = roster.known();
     acceptsStaleDisks = roster.acceptsStaleDisks();
     if (known.isEmpty()) {

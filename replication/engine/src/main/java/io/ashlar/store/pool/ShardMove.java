@@ -14,7 +14,6 @@ import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ExtentVersions;
 import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
-import io.ashlar.store.engine.LogReplica;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,8 +46,8 @@ final class ShardMove {
   private final int shard;
   private final PoolDisk from;
   private final PoolDisk to;
-  private final LogReplica source;
-  private final LogReplica target;
+  private final Part source;
+  private final Part target;
   private final long firstBlock;
   private final long endBlock;
   private final MovePolicy policy;
@@ -116,7 +115,7 @@ final class ShardMove {
   }
 
   /** The part whose copy of the shard does not count, because the table names the other. */
-  LogReplica duplicate() {
+  Part duplicate() {
     return replica.spread().isOn(shard, to.id()) ? source : target;
   }
 
@@ -403,12 +402,12 @@ final class ShardMove {
    * Waits for mirrored writes, which would leave data behind, and for reads, which would return
    * zeros.
    */
-  private void drop(LogReplica loser, PoolDisk its) {
+  private void drop(Part loser, PoolDisk its) {
     state = State.DROPPING;
     replica.afterWrites(() -> replica.afterReads(() -> dropNow(loser, its)));
   }
 
-  private void dropNow(LogReplica loser, PoolDisk its) {
+  private void dropNow(Part loser, PoolDisk its) {
     if (state != State.DROPPING || its.isOffline()) {
       pool.later(this::ended);
     } else {

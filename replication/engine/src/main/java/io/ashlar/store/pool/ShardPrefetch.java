@@ -11,7 +11,6 @@ import io.ashlar.model.Version;
 import io.ashlar.store.FanIn;
 import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
-import io.ashlar.store.engine.LogReplica;
 import io.ashlar.store.schedule.IoOwner;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +30,8 @@ final class ShardPrefetch {
     void write(List<BlockRun> runs, Runnable then);
   }
 
-  private final LogReplica source;
-  private final LogReplica target;
+  private final Part source;
+  private final Part target;
   private final long shardEnd;
   private final Host host;
   private BulkPlan plan;
@@ -40,7 +39,7 @@ final class ShardPrefetch {
   /** The extents below this one were considered. */
   private long windowEnd;
 
-  ShardPrefetch(LogReplica source, LogReplica target, long endBlock, Host host) {
+  ShardPrefetch(Part source, Part target, long endBlock, Host host) {
     this.source = source;
     this.target = target;
     this.shardEnd = endBlock >>> EXTENT_SHIFT;
@@ -167,7 +166,7 @@ final class ShardPrefetch {
                 }));
   }
 
-  private void peek(LogReplica part, long first, Runnable ifFailed, Consumer<BlockRun> then) {
+  private void peek(Part part, long first, Runnable ifFailed, Consumer<BlockRun> then) {
     part.peek(
         first,
         EXTENT_BLOCKS,

@@ -3,7 +3,6 @@ package io.ashlar.store.pool;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.store.SpaceUse;
-import io.ashlar.store.engine.LogReplica;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,8 +15,8 @@ import java.util.function.Predicate;
  * the replica; otherwise the reservation fails. Loop thread only.
  */
 final class SpaceReservation {
-  private final Map<PoolDisk, LogReplica> reserving = new LinkedHashMap<>();
-  private final Map<PoolDisk, LogReplica> full = new LinkedHashMap<>();
+  private final Map<PoolDisk, Part> reserving = new LinkedHashMap<>();
+  private final Map<PoolDisk, Part> full = new LinkedHashMap<>();
   private final Predicate<PoolDisk> canRelease;
   private int blocks;
 
@@ -29,7 +28,7 @@ final class SpaceReservation {
   }
 
   /** Extends the current reservation to a disk, or marks the disk as full. */
-  void add(PoolDisk disk, LogReplica part) {
+  void add(PoolDisk disk, Part part) {
     if (blocks == 0 || part.reserve(blocks, SpaceUse.GROWTH)) {
       reserving.put(disk, part);
     } else {
@@ -53,7 +52,7 @@ final class SpaceReservation {
 
   /** Retries full disks, because an attached volume's reservation never drops to zero. */
   private void retryFullDisks() {
-    Map<PoolDisk, LogReplica> before = new LinkedHashMap<>(full);
+    Map<PoolDisk, Part> before = new LinkedHashMap<>(full);
     full.clear();
     before.forEach(this::add);
   }
@@ -61,7 +60,7 @@ final class SpaceReservation {
   boolean reserve(int more, SpaceUse use) {
     List<PoolDisk> asked = new ArrayList<>();
     List<PoolDisk> refusing = new ArrayList<>();
-    for (Map.Entry<PoolDisk, LogReplica> each : reserving.entrySet()) {
+    for (Map.Entry<PoolDisk, Part> each : reserving.entrySet()) {
       if (each.getValue().reserve(more, use)) {
         asked.add(each.getKey());
       } else {
@@ -73,7 +72,7 @@ final class SpaceReservation {
       return false;
     }
     for (PoolDisk disk : refusing) {
-      LogReplica part = reserving.remove(disk);
+      Part part = reserving.remove(disk);
       part.unreserve(blocks);
       full.put(disk, part);
     }

@@ -4,7 +4,6 @@ import io.ashlar.env.Roster;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaMeta.Incomplete;
 import io.ashlar.model.Spread;
-import io.ashlar.store.engine.LogReplica;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +15,7 @@ import java.util.Optional;
  * @param stayed the disks that were continuously in the roster
  * @param present the ids of all disks that were found
  */
-record StaleParts(Map<PoolDisk, LogReplica> parts, Roster.Known stayed, List<Long> present) {
+record StaleParts(Map<PoolDisk, Part> parts, Roster.Known stayed, List<Long> present) {
   /** An attempt id that no record can contain, and that every resync supersedes. */
   private static final long STALE = -1;
 
@@ -41,7 +40,7 @@ record StaleParts(Map<PoolDisk, LogReplica> parts, Roster.Known stayed, List<Lon
   /** Whether the absent disks have all returned, and nothing had changed on them. */
   private boolean isConfirmed(Spread newest) {
     return parts.values().stream()
-        .map(LogReplica::meta)
+        .map(Part::meta)
         .map(ReplicaMeta::spread)
         .anyMatch(its ->
             !isProvisional(its) && epoch(its) == epoch(newest) && present.containsAll(its.disks()));

@@ -30,8 +30,6 @@ public final class BlockReader {
   /** Bounds the buffer that such gaps take. */
   private static final int ALL_GAP_PAGES_MAX = 256;
 
-  private static final long NO_CHECKSUM = Long.MAX_VALUE;
-
   private final Disk disk;
   private final Segments segments;
 
@@ -50,9 +48,6 @@ public final class BlockReader {
   private final boolean[] unreadable;
   private final Payload bytes;
   private final Runnable done;
-
-  /** In disk order, as far as a disk loop has computed them. */
-  private final long[] checksums;
 
   private boolean gaps;
   private int outstanding;
@@ -113,8 +108,6 @@ public final class BlockReader {
       this.storedBytes[ranks[i]] = storedBytes[i];
     }
     this.done = done;
-    this.checksums = new long[places.length];
-    Arrays.fill(checksums, NO_CHECKSUM);
     this.unreadable = new boolean[places.length];
     this.bufferPages = new int[places.length];
     this.joined = new boolean[places.length];
@@ -184,7 +177,7 @@ public final class BlockReader {
     int from = 0;
     for (int i = 1; i <= places.length; i++) {
       if (i == places.length || !joined[i]) {
-        read(from, i, checksumming(from, i));
+        read(from, i);
         from = i;
       }
     }
@@ -192,7 +185,7 @@ public final class BlockReader {
   }
 
   /** Reads a run of blocks that are adjacent on disk. */
-  private void read(int from, int end, Runnable inspection) {
+  private void read(int from, int end) {
     outstanding++;
     long page = page(from);
     int count = bufferPages[end - 1] + pages(end - 1) - bufferPages[from];
@@ -201,7 +194,6 @@ public final class BlockReader {
     disk.read(
         page << Format.PAGE_SHIFT,
         into,
-        inspection,
         errno -> {
           segments.unpin(page);
           if (errno != 0) {
@@ -218,8 +210,7 @@ public final class BlockReader {
       return;
     }
     for (int i = from; i < end; i++) {
-      // Checksums wait for all retries, since packed blocks share pages of the buffer.
-      read(i, i + 1, () -> {});
+      read(i, i + 1);
     }
   }
 
@@ -227,19 +218,6 @@ public final class BlockReader {
     if (--outstanding == 0) {
       done.run();
     }
-  }
-
-  private Runnable checksumming(int from, int end) {
-    ByteBuffer view = bytes.view();
-    return () -> {
-      for (int rank = from; rank < end; rank++) {
-        checksums[rank] = checksum(view, rank);
-      }
-    };
-  }
-
-  private int checksum(ByteBuffer view, int rank) {
-    return Format.crc(view, bufferOffset(rank), storedBytes[rank]);
   }
 
   private int bufferOffset(int rank) {
@@ -269,6 +247,6 @@ public final class BlockReader {
   public boolean intact(int index, int crc) {
     int rank = rank(index);
     return !unreadable[rank]
-        && (checksums[rank] == NO_CHECKSUM ? checksum(bytes.view(), rank) : checksums[rank]) == crc;
+        && Format.crc(bytes.view(), bufferOffset(rank), storedBytes[rank]) == crc;
   }
 }

@@ -51,9 +51,9 @@ public final class JoinedReads {
   public Disk diskFor(IoOwner owner) {
     return new ForwardingDisk(scheduler.diskFor(owner)) {
       @Override
-      public void read(long offset, ByteBuffer into, Runnable inspection, Disk.Callback done) {
+      public void read(long offset, ByteBuffer into, Disk.Callback done) {
         if (into.remaining() > HELD_BYTES_MAX) {
-          super.read(offset, into, inspection, done);
+          super.read(offset, into, done);
         } else {
           hold(owner, new Read(offset, into, done));
         }

@@ -104,14 +104,14 @@ public final class DiskScheduler {
     Lane lane = reads.get(owner.ioClass());
     return new ForwardingDisk(disk) {
       @Override
-      public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Disk.Callback done) {
+      public void read(long offsetBytes, ByteBuffer into, Disk.Callback done) {
         lane.submit(
             volume,
             new Job(
                 owner,
                 offsetBytes,
                 into.remaining(),
-                end -> disk.read(offsetBytes, into, inspection, end),
+                end -> disk.read(offsetBytes, into, end),
                 done));
       }
     };

@@ -1,7 +1,6 @@
 package io.ashlar.store.schedule;
 
 import io.ashlar.env.Disk;
-import io.ashlar.env.Offload;
 import io.ashlar.env.UnwrittenSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,13 +25,8 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
-  public final void read(long offsetBytes, ByteBuffer into, Disk.Callback done) {
-    read(offsetBytes, into, () -> {}, done);
-  }
-
-  @Override
-  public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Disk.Callback done) {
-    disk.read(offsetBytes, into, inspection, done);
+  public void read(long offsetBytes, ByteBuffer into, Disk.Callback done) {
+    disk.read(offsetBytes, into, done);
   }
 
   @Override
@@ -108,11 +102,6 @@ public abstract class ForwardingDisk implements Disk {
   @Override
   public Optional<UnwrittenSpace> unwrittenSpace() {
     return disk.unwrittenSpace();
-  }
-
-  @Override
-  public Optional<Offload> offload() {
-    return disk.offload();
   }
 
   @Override

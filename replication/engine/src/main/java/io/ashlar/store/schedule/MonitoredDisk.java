@@ -179,8 +179,8 @@ public final class MonitoredDisk extends ForwardingDisk {
   }
 
   @Override
-  public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Disk.Callback done) {
-    super.read(offsetBytes, into, inspection, observed(done, into.remaining(), latencies));
+  public void read(long offsetBytes, ByteBuffer into, Disk.Callback done) {
+    super.read(offsetBytes, into, observed(done, into.remaining(), latencies));
   }
 
   @Override

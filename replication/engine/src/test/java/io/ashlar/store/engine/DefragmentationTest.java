@@ -134,7 +134,7 @@ final class DefragmentationTest {
                     return null;
                   })
               .when(spy)
-              .read(anyLong(), any(), any(), any());
+              .read(anyLong(), any(), any());
           return spy;
         };
     replica = fixture.open().create("v");

@@ -80,7 +80,10 @@ final class PoolAnswersRun {
 
   private PoolAnswersRun(long seed) {
     this.rng = new SimRng(seed).fork("answers of a pool");
-    this.fixture = new PoolFixture(seed, 1 + rng.nextInt(4), rng.oneIn(3) ? 24 : 60).open();
+    this.fixture =
+        new PoolFixture(seed, 1 + rng.nextInt(4), rng.oneIn(3) ? 24 : 60)
+            .sometimesWithDiskLoops()
+            .open();
   }
 
   /**

@@ -3,14 +3,17 @@ package io.ashlar.store.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.env.Roster;
+import io.ashlar.env.Timers;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaMeta.Incomplete;
 import io.ashlar.model.VolumeId;
+import io.ashlar.sim.HostedDisk;
 import io.ashlar.sim.SimDisk;
 import io.ashlar.sim.SimMedium;
 import io.ashlar.sim.SimPool;
 import io.ashlar.sim.SimRng;
+import io.ashlar.sim.SimStrand;
 import io.ashlar.store.DiskIdentity;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.format.Format;
@@ -50,6 +53,7 @@ final class PoolFixture {
   boolean acceptsStale = true;
 
   private final int segments;
+  private Optional<SimRng> diskLoops = Optional.empty();
   private int process;
   private boolean powerLost;
   private long diskIds = 1000;
@@ -103,9 +107,7 @@ final class PoolFixture {
     for (SimMedium medium : found) {
       SimDisk disk = new SimDisk(medium, on.events, new SimRng(on.rng.nextLong()));
       disks.add(disk);
-      stores.add(
-          LogStore.open(
-              disk, on.pool, (delay, task) -> timer(mine, delay, task), on.processOptions()));
+      stores.add(openStore(disk));
     }
     pool =
         DiskPool.open(
@@ -114,6 +116,27 @@ final class PoolFixture {
             (delay, task) -> timer(mine, delay, task),
             new Kept(mine),
             new PoolOptions(Blocks.EXTENT_SHIFT + 1));
+    return this;
+  }
+
+  private LogStore openStore(SimDisk disk) throws IOException {
+    int mine = process;
+    Timers loop = (delay, task) -> timer(mine, delay, task);
+    HostedDisk hosted =
+        diskLoops.isPresent()
+            ? SimStrand.host(disk, loop, new SimRng(diskLoops.get().nextLong()))
+            : HostedDisk.on(loop, disk);
+    return hosted.open(on.pool, on.processOptions());
+  }
+
+  /** Gives the disks of half of the seeds a disk loop. Call before opening. */
+  PoolFixture sometimesWithDiskLoops() {
+    SimRng rng = on.rng.fork("disk loops");
+    return rng.oneIn(2) ? withDiskLoops() : this;
+  }
+
+  PoolFixture withDiskLoops() {
+    diskLoops = Optional.of(on.rng.fork("strands"));
     return this;
   }
 
@@ -136,11 +159,8 @@ final class PoolFixture {
   void add(ReplicaStore.Callback done) {
     SimMedium medium = blank();
     SimDisk disk = new SimDisk(medium, on.events, new SimRng(on.rng.nextLong()));
-    int mine = process;
     try {
-      LogStore store =
-          LogStore.open(
-              disk, on.pool, (delay, task) -> timer(mine, delay, task), on.processOptions());
+      LogStore store = openStore(disk);
       mediums.add(medium);
       disks.add(disk);
       stores.add(store);

@@ -60,7 +60,10 @@ final class PoolSnapshotLives {
 
   private PoolSnapshotLives(long seed) {
     this.rng = new SimRng(seed).fork("snapshots of a pool");
-    this.fixture = new PoolFixture(seed, 2 + rng.nextInt(2), rng.oneIn(2) ? 60 : 100).open();
+    this.fixture =
+        new PoolFixture(seed, 2 + rng.nextInt(2), rng.oneIn(2) ? 60 : 100)
+            .sometimesWithDiskLoops()
+            .open();
     fixture.on.sealing = seed % 3 == 0;
   }
 

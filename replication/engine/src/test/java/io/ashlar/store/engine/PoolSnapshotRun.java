@@ -32,7 +32,7 @@ final class PoolSnapshotRun {
 
   private PoolSnapshotRun(long seed) {
     this.rng = new SimRng(seed).fork("snapshots of a pool");
-    this.fixture = new PoolFixture(seed, 2 + rng.nextInt(2), 60).open();
+    this.fixture = new PoolFixture(seed, 2 + rng.nextInt(2), 60).sometimesWithDiskLoops().open();
   }
 
   /**

@@ -3,7 +3,6 @@ package io.ashlar.store.engine;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.env.Disk;
-import io.ashlar.env.Offload;
 import io.ashlar.env.UnwrittenSpace;
 import io.ashlar.store.format.Format;
 import java.io.IOException;
@@ -85,11 +84,6 @@ record RegionDisk(Disk disk, long regionBytes) implements Disk {
   @Override
   public boolean canDiscard() {
     return disk.canDiscard();
-  }
-
-  @Override
-  public Optional<Offload> offload() {
-    return disk.offload();
   }
 
   @Override
