@@ -123,7 +123,7 @@ final class DefragmentationTest {
                   call -> {
                     ByteBuffer into = call.getArgument(1);
                     int at = into.position();
-                    Disk.Callback done = call.getArgument(3);
+                    Disk.Callback done = call.getArgument(2);
                     disk.read(
                         call.getArgument(0),
                         into,
