@@ -16,6 +16,7 @@ import io.ashlar.sanity.checks.Check.Tier;
 import io.ashlar.sanity.fixture.Nodes;
 import io.ashlar.sanity.fixture.Scenario;
 import io.ashlar.sanity.fixture.TestCluster;
+import io.ashlar.sanity.fixture.Waits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,8 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What every front-end must do, on the kernel that the system properties guest.* choose
@@ -167,6 +170,36 @@ final class FrontEndContractTest {
       list = cluster.cli(TOP, "node", "list"); // an emulated node can miss the query's deadline
     }
     assertThat(list).contains(" " + FRONT_END + (limited ? " (limited) " : "  "));
+  }
+
+  private static double diskSyncs() throws Exception {
+    return node.metrics()
+        .lines()
+        .filter(it -> it.startsWith("ashlar_disk_syncs_total{"))
+        .mapToDouble(it -> Double.parseDouble(it.substring(it.lastIndexOf(' '))))
+        .sum();
+  }
+
+  /** The device keeps its cache, so that a successor in the other mode still gets flushes. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void synchronousWritesReachTheDiskInBothModes(boolean writeThrough) throws Exception {
+    int plainWrites = 256;
+    int synchronousWrites = 64;
+    Map<String, String> mode = Map.of("ashlar.io/write-through", "" + writeThrough);
+    try (GuestVolume volume = new GuestVolume(cluster, guest, NODE, BLOCK, 64 * MIB, mode)) {
+      assertThat(guest.run("cat $1/queue/write_cache", volume.sysfs())).isEqualTo("write back");
+      double before = diskSyncs();
+      String write = "dd if=/run/pattern of=$1 bs=4k status=none ";
+      volume.run(write + "oflag=direct skip=64 seek=64 count=" + plainWrites);
+      volume.run(write + "oflag=direct,dsync count=" + synchronousWrites);
+
+      int durable = synchronousWrites + (writeThrough ? plainWrites : 0);
+      double syncs = Waits.awaitValue("syncs", () -> diskSyncs() - before, it -> it >= durable);
+      assertThat(syncs).isLessThan(durable + plainWrites);
+      volume.run(
+          "dd if=$1 bs=1280k count=1 iflag=direct status=none | cmp -n 1280k - /run/pattern");
+    }
   }
 
   @Test
