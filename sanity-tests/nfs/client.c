@@ -1,6 +1,6 @@
 // An NFS client that needs no kernel support: client write|verify URL BLOCK_BYTES FIRST COUNT,
-// client truncate URL BYTES, or client size|owner|length URL.
-// A block's content follows from its file's name and its offset. "write" ends with an fsync. Both print their seconds.
+// client scatter|gather URL FILE_BYTES FIRST COUNT for numbered files, client truncate URL BYTES, or client size|owner|length URL.
+// A block's content follows from its file's name and its offset. Each written file gets an fsync. Transfers print their seconds.
 #include <errno.h>
 #include <fcntl.h>
 #include <stdint.h>
@@ -41,7 +41,8 @@ static void fill(uint64_t *block, long bytes, const char *name, uint64_t seed) {
   for (long i = 0; i < bytes / 8; i++) block[i] = (seed + i) * 0x9e3779b97f4a7c15;
 }
 
-static void transfer(const char *name, int writing, long bytes, long first, long count) {
+// Returns the seconds that the blocks took, without the open and the close.
+static double transfer(const char *name, int writing, long bytes, long first, long count) {
   struct nfsfh *file;
   uint64_t *expected = malloc(bytes), *found = malloc(bytes);
   write_bytes = writing ? bytes : 0;
@@ -59,8 +60,21 @@ static void transfer(const char *name, int writing, long bytes, long first, long
     }
   }
   require(!writing || nfs_fsync(nfs, file) == 0, "fsync");
-  printf("%f\n", seconds() - start);
+  double elapsed = seconds() - start;
   require(nfs_close(nfs, file) == 0, "close");
+  free(expected);
+  free(found);
+  return elapsed;
+}
+
+static double transfer_files(const char *prefix, int writing, long bytes, long first, long count) {
+  double start = seconds();
+  for (long number = first; number < first + count; number++) {
+    char name[256];
+    snprintf(name, sizeof name, "%s%ld", prefix, number);
+    transfer(name, writing, bytes, 0, 1);
+  }
+  return seconds() - start;
 }
 
 int main(int count, char **arguments) {
@@ -74,7 +88,11 @@ int main(int count, char **arguments) {
   nfs4_set_client_name(nfs, name);
   require(nfs_mount(nfs, url->server, url->path) == 0, "mount");
   if (count == 6) {
-    transfer(url->file, !strcmp(arguments[1], "write"), atol(arguments[3]), atol(arguments[4]), atol(arguments[5]));
+    const char *verb = arguments[1];
+    int files = !strcmp(verb, "scatter") || !strcmp(verb, "gather");
+    int writing = !strcmp(verb, "scatter") || !strcmp(verb, "write");
+    double elapsed = (files ? transfer_files : transfer)(url->file, writing, atol(arguments[3]), atol(arguments[4]), atol(arguments[5]));
+    printf("%f\n", elapsed);
   } else if (count == 4) {
     // Like Linux, it sends no COMMIT for this. A close would.
     struct nfsfh *file;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
     name = "92-shared-bench",
     tier = Tier.BENCHMARK,
     tools = "tests nfs",
-    full = {"bench.mebibytes=32", "bench.rounds=5", "bench.warmUpSeconds=12"},
+    full = {"bench.mebibytes=32", "bench.rounds=5", "bench.warmUpSeconds=12", "bench.files=5000"},
     covers = SHARES)
 final class SharedVolumeBenchmark {
   private static final int MEBIBYTES = Integer.getInteger("bench.mebibytes", 16);
@@ -44,6 +44,8 @@ final class SharedVolumeBenchmark {
    */
   private static final int WARM_UP_SECONDS = Integer.getInteger("bench.warmUpSeconds", 0);
 
+  private static final int FILES = Integer.getInteger("bench.files", 500);
+  private static final int FILE_BYTES = 4096;
   private static final int STREAMS = 4;
   private static final int REQUEST_BYTES = 512 << 10;
   private static final List<String> NODES = List.of("node1", "node2");
@@ -56,6 +58,7 @@ final class SharedVolumeBenchmark {
   @BeforeAll
   static void start() throws Exception {
     program = LibNfs.build(TOP);
+    startPlainServer();
   }
 
   private static LibNfs attach(CsiVolume volume, String node) throws Exception {
@@ -65,7 +68,6 @@ final class SharedVolumeBenchmark {
 
   @Test
   void throughput() throws Exception {
-    startPlainServer();
     say(
         line(
             "Median MiB/s of %d streams of %d MiB. The server is on node1; reads hit its page"
@@ -95,6 +97,47 @@ final class SharedVolumeBenchmark {
     }
   }
 
+  /** One client creates, writes, syncs and closes each file in turn, as tar does. */
+  @Test
+  void smallFiles() throws Exception {
+    say("Files a second, for %d of 4 KiB. The server is on node1.".formatted(FILES));
+    say("client  operation   plain  shared  ratio  flushes for each");
+    CreateVolumeRequest.Builder request =
+        SharedVolumes.readWriteMany("files", "ext4")
+            .putParameters("ashlar.io/hint-primary", "node1");
+    request.getCapacityRangeBuilder().setRequiredBytes(2L << 30);
+    CsiVolume volume = CsiVolume.create(cluster, request);
+    for (String node : NODES) {
+      LibNfs shared = attach(volume, node);
+      LibNfs plain = plainBeside(shared);
+      for (LibNfs client : List.of(plain, shared)) {
+        client.writeEventually("ready", 0, 1);
+        var _ = filesPerSecond(client, "scatter", node + "-warm-up");
+      }
+      for (String verb : List.of("scatter", "gather")) {
+        double baseline = filesPerSecond(plain, verb, node);
+        ShareCost before = ShareCost.soFar(cluster);
+        double ours = filesPerSecond(shared, verb, node);
+        double flushes = ShareCost.soFar(cluster).minus(before).flushes() / FILES;
+        String operation = verb.equals("scatter") ? "create" : "read";
+        say(
+            line(
+                "%-7s %-9s %7.0f %7.0f %6.2f %17.1f",
+                node, operation, baseline, ours, ours / baseline, flushes));
+      }
+    }
+    volume.detach("");
+    volume.delete();
+  }
+
+  private static double filesPerSecond(LibNfs client, String verb, String prefix) throws Exception {
+    return FILES / Double.parseDouble(client.run(verb, prefix + "-", FILE_BYTES, 0, FILES));
+  }
+
+  private static LibNfs plainBeside(LibNfs shared) {
+    return new LibNfs(shared.command(), DevCluster.address("node1") + "/plain", 2049);
+  }
+
   private static void startPlainServer() throws Exception {
     Path home = cluster.folder("node1");
     Files.writeString(
@@ -115,7 +158,7 @@ final class SharedVolumeBenchmark {
   }
 
   private static void compare(String label, LibNfs shared, int warmUpSeconds) throws Exception {
-    LibNfs plain = new LibNfs(shared.command(), DevCluster.address("node1") + "/plain", 2049);
+    LibNfs plain = plainBeside(shared);
     for (LibNfs client : List.of(plain, shared)) {
       client.writeEventually("ready", 0, 1);
       var _ = measure(client, "write"); // allocates the files
