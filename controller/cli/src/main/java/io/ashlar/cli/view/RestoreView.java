@@ -5,6 +5,15 @@ import java.util.List;
 
 /** Restores, standby volumes and imports as text. */
 public final class RestoreView extends FieldsView<Restore> {
+  private final boolean namesClaims;
+
+  /**
+   * @param namesClaims whether a row has the volume's claim in place of its name
+   */
+  public RestoreView(boolean namesClaims) {
+    this.namesClaims = namesClaims;
+  }
+
   @Override
   public List<String> columns() {
     return List.of("VOLUME", "STATE", "DATA-AS-OF", "APPLYING", "MESSAGE");
@@ -13,7 +22,7 @@ public final class RestoreView extends FieldsView<Restore> {
   @Override
   List<String> cells(Restore restore) {
     return List.of(
-        restore.volumeName(),
+        namesClaims ? Claims.nameOr(restore.claim(), restore.volumeName()) : restore.volumeName(),
         JobProgress.of(restore).annotate(restore.state()),
         restore.appliedAt().orElse(""),
         restore.applying(),

@@ -76,6 +76,7 @@ components:
       properties:
         volumeId: {type: string}
         volumeName: {type: string}
+        claim: {$ref: "#/components/schemas/Claim"}
         state: {type: string, enum: [restoring, standby, promoting, importing, failed, done, demoting, demoted]}
         applied: {type: string, description: "Id of the last completely applied backup."}
         appliedAt: {type: [string, "null"], description: "Time of its snapshot."}

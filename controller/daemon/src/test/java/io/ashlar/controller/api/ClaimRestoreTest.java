@@ -94,6 +94,8 @@ final class ClaimRestoreTest {
 
     Volume volume = provision("shop", "db", "offsite");
 
+    assertThat(api.get("/restores/" + volume.getVolumeId()).body().toString())
+        .contains("\"claim\":{\"namespace\":\"shop\",\"name\":\"db\"}");
     assertThat(restoredFrom(volume)).isEqualTo(backup);
     assertThat(volume.getCapacityBytes()).isEqualTo(2 * SIZE);
     assertThat(volume.hasContentSource()).isFalse();

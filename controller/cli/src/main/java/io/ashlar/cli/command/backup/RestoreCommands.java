@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
 
 /** The commands of {@code ashlar backup} for restores and standby volumes. */
 final class RestoreCommands {
-  private static final View<Restore> VIEW = new RestoreView();
+  private static final View<Restore> VIEW = new RestoreView(/* namesClaims= */ false);
 
   private RestoreCommands() {}
 
@@ -232,6 +232,11 @@ final class RestoreCommands {
     protected ItemList<Restore> fetch(Api api) throws Failure, InterruptedException {
       return api.call(Operations.listRestores())
           .filter(claims.byVolume(api, it -> Stream.of(it.volumeId())));
+    }
+
+    @Override
+    protected View<Restore> view(Api api) {
+      return new RestoreView(isCompact(api));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.controller.api.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.controller.api.context.Scope;
@@ -10,6 +11,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Restore;
 import io.ashlar.controller.state.RestoreChanges;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.volume.ClaimName;
 import io.javalin.http.Context;
 import java.util.Optional;
 
@@ -17,6 +19,7 @@ import java.util.Optional;
 record RestoreJson(
     String volumeId,
     String volumeName,
+    @JsonInclude(JsonInclude.Include.NON_NULL) ClaimName claim,
     String state,
     String applied,
     String appliedAt,
@@ -42,6 +45,7 @@ record RestoreJson(
     return new RestoreJson(
         volume.id().value(),
         volume.spec().name(),
+        volume.spec().claim().map(it -> new ClaimName(it.namespace(), it.name())).orElse(null),
         failed ? "failed" : word(restore.phase()),
         restore.applied().map(Restore.Applied::backup).orElse(""),
         restore.applied().map(it -> BackupJson.time(it.createdMillis())).orElse(null),
