@@ -253,16 +253,23 @@ final class VolumeCreator {
       Optional<SnapshotContent> linkable,
       boolean seeded,
       List<Map<String, String>> preferred) {
-    if (linkable.isPresent()) {
-      Placement.Plan linked =
-          cluster
-              .space()
-              .planLinkedClone(placementRequest(spec, source, preferred), linkable.get().volume());
-      if (!linked.chosen().isEmpty()) {
-        return new Sites(spec, linked, true);
-      }
+    if (linkable.isEmpty()) {
+      return new Sites(spec, place(spec, source, seeded, preferred), false);
     }
-    return new Sites(spec, place(spec, source, seeded, preferred), false);
+    PlacementRequest request = placementRequest(spec, source, preferred);
+    Sites linked =
+        new Sites(spec, cluster.space().planLinkedClone(request, linkable.get().volume()), true);
+    if (!linked.plan.chosen().isEmpty()) {
+      return linked;
+    }
+    Sites full = new Sites(spec, place(spec, source, seeded, preferred), false);
+    // Otherwise the trash would be purged, or the refusal worded, for a copy that was not wanted.
+    boolean onlyFullFits = fitsWithoutTrash(full) && !fitsWithoutTrash(linked);
+    return !full.plan.chosen().isEmpty() || onlyFullFits ? full : linked;
+  }
+
+  private boolean fitsWithoutTrash(Sites sites) {
+    return cluster.space().trash().wouldFit(sites.plan, sites.spec.copies()) > 0;
   }
 
   /** Three copies, unless the volume would then start with too few to write. */

@@ -50,6 +50,19 @@ final class LinkedClonesTest {
     assertThat(site.refusal(() -> claimOf(image, "upload"))).isEmpty();
   }
 
+  @Test
+  void aRefusalDoesNotAskForTheSpaceOfACopy() {
+    VolumeId image = image(60);
+    var _ = site.write(site.create("filler", 37 * ModelSite.GIB, Duration.ZERO));
+    timeline.runUntilCalm();
+
+    assertThat(site.refusal(() -> cloneOf(image)))
+        .get()
+        .asString()
+        .contains("free")
+        .doesNotContain("needs 60");
+  }
+
   private void claimOf(VolumeId source, String claim) {
     CreateVolumeRequest.Builder request =
         CreateVolumeRequest.newBuilder()
