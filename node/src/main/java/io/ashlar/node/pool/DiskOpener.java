@@ -114,7 +114,9 @@ final class DiskOpener {
     AlignedPool buffers =
         new AlignedPool(keptBytes, HugePages.map((int) (keptBytes / HugePages.BYTES)));
     BlamedLoop own = new BlamedLoop(loop);
-    Optional<DiskStrand> strand = settings.access().loops().map(it -> strandOf(own, it));
+    Optional<Supplier<DataLoop>> diskLoop =
+        settings.access().loops().map(it -> Suppliers.memoize(it::get));
+    Optional<DiskStrand> strand = diskLoop.map(it -> strandOf(own, it));
     DeferredTimers timers = new DeferredTimers(strand.isPresent() ? strand.get() : own);
     DiskIdentity ours = owner.disk(random);
     int segmentBytes = StoreFormat.SEGMENT_BYTES_DEFAULT;
@@ -137,6 +139,7 @@ final class DiskOpener {
       FileSizePolicy sizing = settings.sizePolicy(path);
       LogStore store = disk.open(ours, settings.optionsPerDisk(disks), memory, timers);
       if (strand.isPresent()) {
+        var _ = diskLoop.orElseThrow().get(); // only now, so that a declined disk takes no turn
         store.runOn(strand.get());
         timers.after(0, () -> buffers.confine(strand.get()::inLoop));
       }
@@ -148,9 +151,7 @@ final class DiskOpener {
     }
   }
 
-  /** A disk gets its loop when it is first busy, so that the busy disks spread evenly. */
-  private static DiskStrand strandOf(BlamedLoop own, Supplier<DataLoop> diskLoops) {
-    Supplier<DataLoop> diskLoop = Suppliers.memoize(diskLoops::get);
+  private static DiskStrand strandOf(BlamedLoop own, Supplier<DataLoop> diskLoop) {
     Timers blamed = (delayNanos, task) -> diskLoop.get().after(delayNanos, own.blamed(task));
     return new DiskStrand(own, own, blamed, DiskStrand.HEAVY_REQUESTS_DEFAULT);
   }
