@@ -10,6 +10,7 @@ import io.ashlar.controller.state.VolumeUsage;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceList;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
+import io.fabric8.kubernetes.api.model.ManagedFieldsEntry;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.MixedOperation;
@@ -113,13 +114,14 @@ public final class KubernetesStore implements ClusterStore {
         () ->
             OptionalLong.of(
                 Layout.revision(
-                    resources(collection)
-                        .resource(keepingUserFields(collection, wanted))
-                        .update())));
+                    resources(collection).resource(withMetadata(collection, wanted)).update())));
   }
 
-  /** Users write these kinds, and kubectl and Helm track them by labels and annotations. */
-  private GenericKubernetesResource keepingUserFields(
+  /**
+   * Keeps the metadata of the kinds that users write, by which kubectl and Helm track them. The
+   * others lose their managed fields, which would repeat every field's name in each response.
+   */
+  private GenericKubernetesResource withMetadata(
       Collection collection, GenericKubernetesResource wanted) {
     if (collection == Collection.TARGETS
         || collection == Collection.SCHEDULES
@@ -127,6 +129,9 @@ public final class KubernetesStore implements ClusterStore {
       Optional.ofNullable(resources(collection).withName(wanted.getMetadata().getName()).get())
           .filter(current -> Layout.revision(current) == Layout.revision(wanted))
           .ifPresent(current -> wanted.setMetadata(current.getMetadata()));
+    } else {
+      // One empty entry clears the list; an empty list would keep it.
+      wanted.getMetadata().setManagedFields(List.of(new ManagedFieldsEntry()));
     }
     return wanted;
   }

@@ -76,6 +76,23 @@ public final class KubernetesStoreTest extends SharedStoreContract {
   }
 
   @Test
+  void aChangedRecordHasNoManagedFields() {
+    ClusterStore store = open();
+    long created = store.create(Collection.GRAVES, "lean", "{\"a\":1}").orElseThrow();
+    var _ = store.compareAndSet(Collection.GRAVES, "lean", created, "{\"a\":2}").orElseThrow();
+
+    assertThat(server.client().raw("/apis/ashlar.io/v1alpha1/ashlargraves/lean"))
+        .contains("\"a\":2")
+        .doesNotContain("managedFields");
+    assertThat(
+            store.delete(
+                Collection.GRAVES,
+                "lean",
+                store.get(Collection.GRAVES, "lean").orElseThrow().revision()))
+        .isTrue();
+  }
+
+  @Test
   void aVolumeTellsPeopleWhatItIs() {
     KubernetesStore told = new KubernetesStore(server.client());
     VolumeSpec spec =
