@@ -24,6 +24,8 @@ record DiskSurvey(Set<NodeId> responding, List<Evidence> volumes) {
   private record Report(Testimony testimony, List<SavedRecord> saved) {}
 
   static DiskSurvey take(Cluster cluster) {
+    // Decoding the catalogs of recorded volumes would take most of the time and the heap.
+    Set<String> recordedBefore = recordedIds(cluster);
     Map<NodeId, Report> reports = new ConcurrentSkipListMap<>();
     List<NodeId> nodes =
         cluster.nodes().all().stream().filter(NodeStatus::reachable).map(NodeStatus::id).toList();
@@ -35,11 +37,9 @@ record DiskSurvey(Set<NodeId> responding, List<Evidence> volumes) {
                 new Report(
                     cluster.agents().testimony(node),
                     cluster.agents().catalog(node).stream()
+                        .filter(entry -> !recordedBefore.contains(entry.getVolumeId()))
                         .flatMap(entry -> SavedRecord.of(entry).stream())
                         .toList())));
-    // Read after the nodes: a volume that is being created has its record before its replicas.
-    Set<VolumeId> recorded =
-        cluster.volumes().list().stream().map(it -> it.value().id()).collect(Collectors.toSet());
     Set<Long> tombstoned =
         cluster.graves().list().stream()
             .map(it -> it.value().incarnation())
@@ -57,11 +57,22 @@ record DiskSurvey(Set<NodeId> responding, List<Evidence> volumes) {
           .forEach((id, held) -> of.apply(id).coordinators().add(held));
       report.saved().forEach(saved -> of.apply(saved.record().id()).saved().add(saved));
     }
-    found.keySet().removeAll(recorded);
+    found.keySet().removeIf(it -> recordedBefore.contains(it.value()));
+    if (!found.isEmpty()) {
+      // A volume that was created meanwhile had its record before its replicas.
+      Set<String> recordedNow = recordedIds(cluster);
+      found.keySet().removeIf(it -> recordedNow.contains(it.value()));
+    }
     found
         .values()
         .removeIf(it -> it.copies().stream().map(Copy::incarnation).allMatch(tombstoned::contains));
     return new DiskSurvey(Set.copyOf(reports.keySet()), List.copyOf(found.values()));
+  }
+
+  private static Set<String> recordedIds(Cluster cluster) {
+    return cluster.volumes().list().stream()
+        .map(it -> it.value().id().value())
+        .collect(Collectors.toSet());
   }
 
   /**

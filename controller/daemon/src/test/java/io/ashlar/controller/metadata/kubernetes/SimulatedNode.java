@@ -1,13 +1,18 @@
 package io.ashlar.controller.metadata.kubernetes;
 
+import io.ashlar.control.v1.CatalogEntries;
+import io.ashlar.control.v1.CatalogEntry;
+import io.ashlar.control.v1.CatalogGrpc;
 import io.ashlar.control.v1.CreateReplicaReply;
 import io.ashlar.control.v1.CreateReplicaRequest;
 import io.ashlar.control.v1.HeartbeatRequest;
+import io.ashlar.control.v1.ListCatalogRequest;
 import io.ashlar.control.v1.ListReplicasReply;
 import io.ashlar.control.v1.ListReplicasRequest;
 import io.ashlar.control.v1.NodeAgentGrpc;
 import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.Pool;
+import io.ashlar.control.v1.PutCatalogReply;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.model.FeatureLevel;
@@ -46,6 +51,7 @@ final class SimulatedNode extends NodeAgentGrpc.NodeAgentImplBase implements Aut
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .directExecutor()
             .addService(this)
+            .addService(new Catalog())
             .build()
             .start();
     controller = NettyChannelBuilder.forAddress("127.0.0.1", controlPort).usePlaintext().build();
@@ -113,6 +119,22 @@ final class SimulatedNode extends NodeAgentGrpc.NodeAgentImplBase implements Aut
   public void listReplicas(
       ListReplicasRequest request, StreamObserver<ListReplicasReply> observer) {
     respond(observer, ListReplicasReply.newBuilder().addAllReplicas(replicas.values()).build());
+  }
+
+  /** Without it, the controller would send its entries again for ever. */
+  private static final class Catalog extends CatalogGrpc.CatalogImplBase {
+    private final Map<String, CatalogEntry> entries = new ConcurrentHashMap<>();
+
+    @Override
+    public void put(CatalogEntries request, StreamObserver<PutCatalogReply> observer) {
+      request.getEntriesList().forEach(it -> entries.put(it.getVolumeId(), it));
+      respond(observer, PutCatalogReply.getDefaultInstance());
+    }
+
+    @Override
+    public void list(ListCatalogRequest request, StreamObserver<CatalogEntries> observer) {
+      respond(observer, CatalogEntries.newBuilder().addAllEntries(entries.values()).build());
+    }
   }
 
   private static <R> void respond(StreamObserver<R> observer, R response) {
