@@ -47,7 +47,8 @@ record LoopLoad(String node, String name, double share, int loops, boolean onPat
       return "If the node has idle CPUs, raise node.dataLoops (--data-loops) to 6 or more.";
     }
     if (name.equals("data") || name.startsWith("store-")) {
-      return "It routes every request of the pool: divide the node's disks among more disk classes.";
+      return "It routes every request of the pool: divide the node's disks among more disk"
+          + " classes.";
     }
     return "If it serves several busy volumes or disks, raise node.dataLoops (--data-loops)."
         + " Otherwise divide the load among more of them.";
