@@ -194,7 +194,11 @@ import io.ashlar.sanity.checks.Check.Tier;
     command = "sanity-tests/kubernetes/laptop/run")
 @Check(name = "89-systemd", tier = Tier.GUEST, paths = "^deploy/package/")
 @Check(name = "90-bench", tier = Tier.BENCHMARK, covers = BENCH)
-@Check(name = "91-controller-scale", tier = Tier.BENCHMARK, covers = CONTROL_PLANE)
+@Check(
+    name = "91-controller-scale",
+    tier = Tier.BENCHMARK,
+    tools = "tests browser",
+    covers = CONTROL_PLANE)
 @Check(name = "93-data-loops", covers = NODE_DAEMON)
 @Check(name = "94-controller-benchmark", tier = Tier.BENCHMARK, covers = CONTROL_PLANE)
 @Check(name = "94-node-scale", tier = Tier.BENCHMARK, covers = STORE)

@@ -103,16 +103,33 @@ final class ControllerProcess implements AutoCloseable {
 
   /** Runs the CLI, and returns its exit status and the seconds that it took, with its start. */
   String timeCommand(String words) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("../../deploy/launch"));
-    command.addAll(List.of(words.split(" ")));
     ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
-    builder.environment().put("ASHLAR_API", "unix://" + apiSocket);
+        cli(words).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
     long start = System.nanoTime();
     int status = builder.start().waitFor();
     return String.format(Locale.ROOT, "%d %.2f", status, (System.nanoTime() - start) / 1e9);
+  }
+
+  /** Opens the pages of the web UI in Chromium, and returns a line with the time of each. */
+  List<String> timePages(List<String> pages) throws IOException {
+    Process proxy = cli("ui --no-browser").start();
+    try {
+      List<String> command =
+          new ArrayList<>(
+              List.of("node", "../ui/scripts/time-pages.js", proxy.inputReader().readLine()));
+      command.addAll(pages);
+      return output(command.toArray(String[]::new)).lines().toList();
+    } finally {
+      proxy.destroy();
+    }
+  }
+
+  private ProcessBuilder cli(String words) {
+    List<String> command = new ArrayList<>(List.of("../../deploy/launch"));
+    command.addAll(List.of(words.split(" ")));
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("ASHLAR_API", "unix://" + apiSocket);
+    return builder;
   }
 
   Duration cpu() {

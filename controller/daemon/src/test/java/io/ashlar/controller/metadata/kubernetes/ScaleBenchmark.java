@@ -106,6 +106,19 @@ final class ScaleBenchmark {
           "restore default --dry-run",
           "cluster recover");
 
+  private static final List<String> PAGES =
+      List.of(
+          "/",
+          "/volumes",
+          "/volumes/default:pvc-7",
+          "/nodes",
+          "/snapshots",
+          "/backups",
+          "/trash",
+          "/operations",
+          "/what-if",
+          "/events");
+
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private KubernetesClient client;
   private Records<VolumeRecord> records;
@@ -125,7 +138,9 @@ final class ScaleBenchmark {
       try (ControllerProcess controller =
           new ControllerProcess(folder, api.kubeconfig(), port, HEAP)) {
         addNodes(3);
-        sample(controller, 200); // also warms up the JVMs
+        sample(controller, 10);
+        timeInterfaces(controller);
+        sample(controller, 190); // also warms up the JVMs
         Cost small = measure(controller);
         fill(2_000);
         Cost large = measure(controller);
@@ -168,22 +183,29 @@ final class ScaleBenchmark {
         cost.attachMillis(),
         100.0 * controller.cpu().minus(before).toMillis() / IDLE.toMillis(),
         heap >> 20);
-    assertThat(listed(controller)).isEqualTo(volumes);
+    timeInterfaces(controller);
+    return cost;
+  }
+
+  private void timeInterfaces(ControllerProcess controller) throws Exception {
+    Eventually.await(() -> listed(controller) == volumes);
     for (String request : REQUESTS) {
       print(
           "%d volumes: %s: status and seconds %s, again %s",
-          count, request, controller.time(request), controller.time(request));
+          volumes, request, controller.time(request), controller.time(request));
     }
     for (String command : COMMANDS) {
       print(
           "%d volumes: ashlar %s: status and seconds %s",
-          count, command, controller.timeCommand(command));
+          volumes, command, controller.timeCommand(command));
     }
-    timeCsi(controller, count);
-    return cost;
+    List<String> pages = controller.timePages(PAGES);
+    assertThat(pages).hasSameSizeAs(PAGES);
+    pages.forEach(page -> print("%d volumes: %s", volumes, page));
+    timeCsi(controller);
   }
 
-  private void timeCsi(ControllerProcess controller, int count) {
+  private void timeCsi(ControllerProcess controller) {
     String id = records.get(VolumeKeys.ofName("pvc-7")).orElseThrow().value().id().value();
     Map<String, IntConsumer> calls =
         Map.of(
@@ -200,7 +222,7 @@ final class ScaleBenchmark {
                             ControllerGetVolumeRequest.newBuilder().setVolumeId(id).build()));
     new TreeMap<>(calls)
         .forEach((name, call) ->
-            print("%d volumes: %s: %.1f ms", count, name, median(5, call, _ -> {})));
+            print("%d volumes: %s: %.1f ms", volumes, name, median(5, call, _ -> {})));
   }
 
   private static int listed(ControllerProcess controller) {

@@ -5,8 +5,12 @@ import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.control.v1.CatalogGrpc;
 import io.ashlar.control.v1.CreateReplicaReply;
 import io.ashlar.control.v1.CreateReplicaRequest;
+import io.ashlar.control.v1.Disk;
+import io.ashlar.control.v1.DisksGrpc;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.ListCatalogRequest;
+import io.ashlar.control.v1.ListDisksReply;
+import io.ashlar.control.v1.ListDisksRequest;
 import io.ashlar.control.v1.ListReplicasReply;
 import io.ashlar.control.v1.ListReplicasRequest;
 import io.ashlar.control.v1.NodeAgentGrpc;
@@ -52,6 +56,7 @@ final class SimulatedNode extends NodeAgentGrpc.NodeAgentImplBase implements Aut
             .directExecutor()
             .addService(this)
             .addService(new Catalog())
+            .addService(new Disks())
             .build()
             .start();
     controller = NettyChannelBuilder.forAddress("127.0.0.1", controlPort).usePlaintext().build();
@@ -134,6 +139,21 @@ final class SimulatedNode extends NodeAgentGrpc.NodeAgentImplBase implements Aut
     @Override
     public void list(ListCatalogRequest request, StreamObserver<CatalogEntries> observer) {
       respond(observer, CatalogEntries.newBuilder().addAllEntries(entries.values()).build());
+    }
+  }
+
+  private static final class Disks extends DisksGrpc.DisksImplBase {
+    @Override
+    public void list(ListDisksRequest request, StreamObserver<ListDisksReply> observer) {
+      Disk.Builder disk =
+          Disk.newBuilder()
+              .setDiskId("0123456789abcdef")
+              .setPath("/dev/sdb")
+              .setState(Disk.State.IN_USE)
+              .setPool(POOL.getName())
+              .setTotalBytes(POOL.getTotalBytes())
+              .setFreeBytes(POOL.getFreeBytes());
+      respond(observer, ListDisksReply.newBuilder().addDisks(disk).build());
     }
   }
 
