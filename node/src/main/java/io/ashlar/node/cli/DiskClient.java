@@ -51,8 +51,8 @@ final class DiskClient implements AutoCloseable {
     }
     return Files.exists(socket)
         ? "nobody answers on %s: does the node daemon run?".formatted(socket)
-        : ("there is no %s: run this on the node, where its daemon runs; --socket says where its"
-                + " socket is, admin.sock in its state directory")
+        : ("there is no %s: name a node with --node, or run this on the node. There, --socket names"
+                + " admin.sock in the daemon's state directory")
             .formatted(socket);
   }
 
