@@ -90,7 +90,7 @@ final class ScaleBenchmark {
           "cluster get",
           "node list",
           "node get node-1",
-          "disk list",
+          "disk list --all-nodes",
           "volume list",
           "volume list -o json",
           "volume get default/pvc-7",
@@ -157,7 +157,7 @@ final class ScaleBenchmark {
       long start = System.nanoTime();
       try (ControllerProcess controller =
           new ControllerProcess(folder, api.kubeconfig(), port, HEAP)) {
-        print("restart with %d volumes: %.1f s", volumes, (System.nanoTime() - start) / 1e9);
+        print("%d volumes: CSI socket after %.1f s", volumes, (System.nanoTime() - start) / 1e9);
         sample(controller, 200);
         var _ = measure(controller);
       }
