@@ -116,7 +116,7 @@ final class ControllerProcess implements AutoCloseable {
     try {
       List<String> command =
           new ArrayList<>(
-              List.of("node", "../ui/scripts/time-pages.js", proxy.inputReader().readLine()));
+              List.of("node", "../ui/scripts/time-pages.ts", proxy.inputReader().readLine()));
       command.addAll(pages);
       return output(command.toArray(String[]::new)).lines().toList();
     } finally {

@@ -1,12 +1,13 @@
 // Prints how long each page takes from its first request until it shows all its data, in a new tab.
-// Usage: node scripts/time-pages.js URL PAGE..., with the URL that 'ashlar ui' prints.
-import { chromium } from "@playwright/test";
+// Usage: node scripts/time-pages.ts URL PAGE..., with the URL that 'ashlar ui' prints.
+import { chromium, type Page } from "@playwright/test";
 import config from "../playwright.config.ts";
 
 const [address, ...pages] = process.argv.slice(2);
-const browser = await chromium.launch(config.use.launchOptions);
+if (!address) throw new Error("Usage: node scripts/time-pages.ts URL PAGE...");
+const browser = await chromium.launch(config.use?.launchOptions);
 for (const path of pages) {
-  const tab = await browser.newPage({ viewport: config.use.viewport });
+  const tab = await browser.newPage({ viewport: config.use?.viewport });
   await tab.goto(address);
   await settled(tab);
   await tab.evaluate((hash) => history.replaceState(null, "", hash), `#${path}`);
@@ -19,6 +20,6 @@ for (const path of pages) {
 }
 await browser.close();
 
-function settled(tab) {
-  return tab.waitForFunction(() => document.querySelector("nav") && !document.querySelector('[aria-label="Loading"]'));
+async function settled(tab: Page): Promise<void> {
+  await tab.waitForFunction(() => document.querySelector("nav") && !document.querySelector('[aria-label="Loading"]'));
 }
