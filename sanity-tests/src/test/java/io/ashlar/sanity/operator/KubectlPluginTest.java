@@ -185,7 +185,7 @@ final class KubectlPluginTest {
     await(() ->
         shell
             .run("kubectl ashlar volume list -n default")
-            .matches("(?s).*default/data +64 MiB +0 B .* db-0"));
+            .matches("(?s).*default/data +64 MiB +0 B .* db-0 +-"));
     assertThat(shell.run("kubectl ashlar volume get default/data")).contains("pvc-1");
     assertThat(shell.fails(1, "kubectl ashlar volume attach default/data node1"))
         .contains("Kubernetes manages");
@@ -208,7 +208,8 @@ final class KubectlPluginTest {
                 curl -sS -H "Authorization: Bearer ${url#*=}" "${url%#*}api/v1/whoami"
                 kill $!; wait
                 """))
-        .contains("default-src 'self'", "{\"user\":\"bob\",\"role\":\"viewer\"}")
+        .contains(
+            "default-src 'self'", "{\"user\":\"bob\",\"role\":\"viewer\",\"kubernetes\":true}")
         .doesNotContain("/proxy/");
     assertThat(shell.run("kubectl get csr -o name; pgrep -ax kubectl || true")).isEmpty();
   }

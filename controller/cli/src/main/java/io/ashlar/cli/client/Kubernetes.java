@@ -110,7 +110,7 @@ public final class Kubernetes implements AutoCloseable {
               ExitCodes.FAILED,
               reason,
               "Ask for a ClusterRoleBinding to ashlar-tenant, which shows your own namespaces."
-                  + " Operators of the cluster need ashlar-admin.");
+                  + " Operators of the cluster need ashlar-viewer or ashlar-admin.");
       case 404 -> new Failure(ExitCodes.NOT_FOUND, reason, "Check the kubectl context.");
       default ->
           new Failure(ExitCodes.NO_CONTROLLER, reason, "Check that 'kubectl version' works.");
