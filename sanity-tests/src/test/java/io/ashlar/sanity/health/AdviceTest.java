@@ -147,8 +147,26 @@ final class AdviceTest {
   @Order(4)
   void afterALostStoreVolumesAreRecoveredOrDiscarded() throws Exception {
     cluster.ashlar("volume create kept --size 16M replicas=1");
-    cluster.ashlar("snapshot create mine --volume kept");
     String kept = cluster.field("/volumes/kept", "id");
+    // A snapshot loses its name only if the store is lost before the next catalog update.
+    int taken = 0;
+    JsonNode snapshots;
+    do {
+      cluster.ashlar("snapshot create mine-%d --volume kept", ++taken);
+      loseStoreAndRecover(kept);
+      snapshots = cluster.fetch("/snapshots?volume=kept").path("items");
+      assertThat(snapshots).hasSize(taken);
+    } while (taken < 20 && !snapshots.toString().contains("recovered-"));
+
+    Advice.follow(cluster, "UnrecordedReplicas", "cluster discard", "--yes");
+    Advice.follow(cluster, "RecoveredSnapshots", "snapshot delete-recovered", "--yes");
+    assertThat(cluster.fetch("/snapshots?volume=kept").path("items")).hasSize(taken - 1);
+    assertThat(
+            cluster.fetch("/volumes").path("items").valueStream().map(it -> it.path("id").asText()))
+        .isEqualTo(List.of(kept));
+  }
+
+  private void loseStoreAndRecover(String volume) throws Exception {
     cluster.act("poweroff", "controller");
     cluster.act("wipe", "controller");
     cluster.act("start", "controller");
@@ -156,11 +174,6 @@ final class AdviceTest {
     Waits.await("the plan", () -> cluster.ashlar("cluster recover").contains("node1,node2"));
     cluster.ashlar(
         "%s --volume %s --yes --wait",
-        Advice.of(cluster, "UnrecordedReplicas", "cluster recover"), kept);
-    Advice.follow(cluster, "UnrecordedReplicas", "cluster discard", "--yes");
-    Advice.follow(cluster, "RecoveredSnapshots", "snapshot delete-recovered", "--yes");
-    assertThat(
-            cluster.fetch("/volumes").path("items").valueStream().map(it -> it.path("id").asText()))
-        .isEqualTo(List.of(kept));
+        Advice.of(cluster, "UnrecordedReplicas", "cluster recover"), volume);
   }
 }
