@@ -183,6 +183,10 @@ final class ParameterTableTest extends VolumeScenario {
                 VolumeParameter.SECTOR_SIZE.key(), content.sectorSize(),
                 VolumeParameter.ENCRYPTION.key(), String.valueOf(content.encrypted())),
             content);
+    if (source == Source.RESTORE_FROM) {
+      // A volume in the trash would be newer than the backup, and be restored in its place.
+      original.putParameters(VolumeParameter.KEEP_DELETED.key(), "0s");
+    }
     PodVolume volume = start(create(original), NODE);
     sh(volume, "echo original | dd conv=notrunc,fsync of=" + volume.data(NODE, POD));
     if (source == Source.VOLUME) {
@@ -196,6 +200,7 @@ final class ParameterTableTest extends VolumeScenario {
     volume.delete();
     return it ->
         it.putParameters(CLAIM_NAME, original.getParametersOrThrow(CLAIM_NAME))
+            .putParameters(VolumeParameter.KEEP_DELETED.key(), "0s")
             .putParameters(VolumeParameter.RESTORE_FROM.key(), TARGET);
   }
 
