@@ -42,7 +42,7 @@ public record Router(List<Resource> resources, Admission admission, AuditLog aud
             GuardedHttp.renew(exchange); // before authentication, which may call Kubernetes
             BrowserPolicy.requireSameOrigin(exchange);
             Session session = authentication.apply(exchange);
-            if (exchange.contentLength() <= 0 && exchange.header("Transfer-Encoding") == null) {
+            if (!hasBody(exchange)) {
               GuardedHttp.suspend(exchange); // Json does it once it has read a body
             }
             handle(route, session, exchange);
@@ -50,6 +50,12 @@ public record Router(List<Resource> resources, Admission admission, AuditLog aud
           });
     }
     UiFiles.addTo(config);
+  }
+
+  /** Javalin's {@code contentLength} is -1 for a length beyond 2 GiB, as for none. */
+  private static boolean hasBody(Context exchange) {
+    return exchange.req().getContentLengthLong() > 0
+        || exchange.header("Transfer-Encoding") != null;
   }
 
   private List<Route> routes() {
