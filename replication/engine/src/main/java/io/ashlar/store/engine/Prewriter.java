@@ -32,8 +32,8 @@ final class Prewriter {
   /** Beside clients, the zeros get a quarter of the time. With a tenth, commits outrun them. */
   private static final int PAUSE_FACTOR = 3;
 
-  /** With more data for each sync, writing it twice costs more than the journal does. */
-  private static final long BULK_BYTES_PER_SYNC = 128 << 10;
+  /** With more data for each sync, many writes share a journal commit, and zeros slow them down. */
+  private static final long BULK_BYTES_PER_SYNC = 32 << 10;
 
   private final DiskScheduler scheduler;
   private final PayloadPool pool;

@@ -118,6 +118,24 @@ final class PrewriteTest {
   }
 
   @Test
+  void norIsADeepQueueOfDurableWrites() {
+    StoreFixture fixture = newFile().open();
+    fixture.create("v");
+    write(fixture, 0, RUN);
+    fixture.settle();
+    fixture.store.tick();
+    long before = prewritten(fixture);
+    for (int i = 0; i < 256; i++) {
+      write(fixture, (long) i * RUN, RUN);
+      assertThat(fixture.sync(fixture.replica("v"))).isEqualTo(OK);
+      if (i % 16 == 15) {
+        fixture.store.tick();
+      }
+    }
+    assertThat(prewritten(fixture)).isEqualTo(before);
+  }
+
+  @Test
   void aFileThatTakesDiscardsIsLeftAlone() {
     StoreFixture fixture = newFile();
     fixture.hardware = disk -> disk.preallocated(extents).discarding(1_000);
