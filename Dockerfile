@@ -18,6 +18,8 @@ RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-ins
     binutils ca-certificates curl debian-archive-keyring libatomic1 openjdk-25-jdk-headless python3
 COPY --from=node /usr/local/bin/ /usr/local/bin/
 COPY --from=node /usr/local/lib/node_modules/ /usr/local/lib/node_modules/
+# Node.js has its own list of authorities, which lacks EXTRA_CA.
+ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt
 WORKDIR /src
 COPY . .
 # Unpacking the archive gives every file its fixed time, by which the JVM validates its start-up cache.
