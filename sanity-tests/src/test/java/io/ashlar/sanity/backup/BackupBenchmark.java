@@ -167,6 +167,7 @@ final class BackupBenchmark {
 
     /** As the controller sees it, which places the next volume. */
     private void awaitSpace() throws Exception {
+      site.emptyTrash();
       await(
           "the space of deleted volumes is free",
           () ->

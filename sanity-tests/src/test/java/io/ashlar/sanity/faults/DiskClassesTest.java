@@ -81,6 +81,12 @@ final class DiskClassesTest {
         assertThat(cluster.folder(node).resolve("log")).content().doesNotContain("event=bug"));
   }
 
+  /** The next test counts the shards of each class. */
+  @AfterEach
+  void emptyTrash() throws Exception {
+    cluster.emptyTrash();
+  }
+
   @Order(1)
   @Test
   void withNoSpareNodeReplicasChangeTheirClassInPlace() throws Exception {

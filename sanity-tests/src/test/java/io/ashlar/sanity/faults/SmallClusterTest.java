@@ -101,14 +101,13 @@ final class SmallClusterTest {
   void twoNodesAndAWitnessHaveNoWarningAndSurviveTheLossOfEach() throws Exception {
     cluster = TestCluster.start(3, "--tls", "--compute-only", "node3", "--storage-network", "eth1");
     List<String> storage = List.of("node1", "node2");
-    UsedVolume data =
-        new UsedVolume(
-            cluster,
-            new SplittableRandom(1),
-            "data",
-            16,
-            replicasIn("two-nodes-and-witness.yaml"),
-            Map.of());
+    // The values file leaves the replicas at auto, which does not count the witness.
+    cluster.cli("volume", "create", "automatic", "--size", "16M");
+    cluster.awaitReplicas("automatic", "node1", "node2");
+    cluster.awaitOk();
+    cluster.cli("volume", "delete", "automatic", "--yes");
+    cluster.emptyTrash();
+    UsedVolume data = new UsedVolume(cluster, new SplittableRandom(1), "data", 16, 1, Map.of());
     data.use("node1");
     cluster.awaitReplicas("data", "node1", "node2");
     assertThat(cluster.folder("node3").resolve("disk")).doesNotExist();

@@ -35,7 +35,7 @@ final class Arm64Test {
           "sys.SecretMemoryTest",
           "disk.FileDiskTest",
           "disk.KeptMemoryTest",
-          "store.LogStoreTest");
+          "store.engine.LogStoreTest");
 
   @TempDir Path folder;
 

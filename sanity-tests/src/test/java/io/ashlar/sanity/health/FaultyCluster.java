@@ -65,7 +65,7 @@ final class FaultyCluster extends TestCluster {
       }
     }
     assertThat(status.toString())
-        .doesNotContainPattern("ashlar \\w+ (drain|promote|delete|remove|discard|purge)");
+        .doesNotContainPattern("ashlar \\w+ (drain|promote|salvage|delete|remove|discard|purge)");
   }
 
   /** A failed disk may be removed, but only after its replacement and with a warning. */

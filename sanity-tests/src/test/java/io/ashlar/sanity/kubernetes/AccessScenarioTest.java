@@ -81,6 +81,9 @@ final class AccessScenarioTest extends KubernetesScenario {
     other.verifyNoError();
     other.delete();
     kube.kubectl("delete", "namespace/shop", "clusterrolebinding/ashlar-developers");
+    // Other scenarios use that name on this cluster.
+    await("its volume is in the trash", () -> ashlar("trash", "list").contains("shop/data"));
+    ashlar("trash", "purge", "shop/data", "--snapshots", "--yes");
   }
 
   private String inShop(String command) throws Exception {

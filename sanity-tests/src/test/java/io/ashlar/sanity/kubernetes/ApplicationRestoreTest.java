@@ -178,7 +178,7 @@ final class ApplicationRestoreTest extends DefaultsScenario {
     plugin("backup", "create", "-n", "shop");
     plugin("cluster", "recovery-kit", kit.toString());
     Checkout.shell("cp -a %s %s/repository", share, offsite);
-    replaceCluster("--plain");
+    replaceCluster("--layout", "plain");
     Checkout.shell("mkdir -p %2$s && cp -a %1$s/repository/. %2$s", offsite, share);
     installIn("ashlar", "backup.hostPath=" + share);
     plugin("cluster", "recovery-kit", "--restore", kit.toString());

@@ -51,7 +51,7 @@ final class BlockSharingTest extends KubernetesScenario {
           () -> shellIn(pod, "blockdev --getsize64 /disk").equals("134217728"));
     }
 
-    volumes.awaitInSync(volume, "2/2", SETTLE.toSeconds());
+    volumes.awaitInSync(volume, "3/3", SETTLE.toSeconds());
     kube.machine("poweroff", nodes.get(0));
     assertThat(awaitEvent(CLAIM, "VolumeFailedOver")).contains(source);
     write(target, 3, "after the loss");

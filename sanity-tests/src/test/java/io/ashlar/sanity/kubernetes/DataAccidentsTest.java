@@ -126,6 +126,7 @@ final class DataAccidentsTest extends AccidentScenario {
     inShop("delete", "statefulset/web", "pvc/data");
     applyShop(); // with an empty claim
     awaitDatabase();
+    await("the volume is in the trash", () -> ashlar("trash", "list").contains("shop/data"));
     terminal.run(restore);
     assertShopHas(1001);
     terminal.run(restore + " --at monday");

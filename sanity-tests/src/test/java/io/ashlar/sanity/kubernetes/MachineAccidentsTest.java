@@ -30,6 +30,9 @@ final class MachineAccidentsTest extends AccidentScenario {
 
   @Test
   void thePrintedCommandsBringTheDataBack() throws Exception {
+    // As in "Prepare for production": status warns until the key is saved.
+    terminal.run("kubectl ashlar cluster recovery-kit ashlar-kit.yaml");
+    terminal.run("kubectl ashlar cluster recovery-kit --check ashlar-kit.yaml");
     String spare = deadNode();
     deadNodeWithGoodDisks(spare);
     String node = copiesOfData().getFirst();

@@ -30,9 +30,9 @@ final class SystemdUnitsTest extends KubernetesScenario {
     mount();
     String id = guest.run("basename $(findmnt -no SOURCE /mnt/data)");
     assertThat(guest.device(id)).startsWith(guest.expectedFrontEnd());
-    assertThat(guest.run("lsblk -no FSTYPE " + DISK))
+    assertThat(guest.run("lsblk -dno PTTYPE " + DISK))
         .as("other tools see the disk in use")
-        .isNotBlank();
+        .isEqualTo("gpt");
     guest.run("sysctl vm.dirty_expire_centisecs=60000");
     String unsynced = guest.run("head -c 16M /dev/urandom | tee /mnt/data/file | cksum");
 

@@ -54,6 +54,7 @@ final class CrowdedNodeTest {
     assertThat(cluster.metrics(NODE)).contains(volumes.getFirst().id());
     atOnce(volumes, CrowdedNodeTest::stop);
     atOnce(volumes, PodVolume::delete);
+    cluster.ashlar("trash purge --all --yes");
     Waits.within(Duration.ofMinutes(2)).until(() -> !cluster.metrics(NODE).contains("\"vol-"));
   }
 
