@@ -49,7 +49,8 @@ final class OffloadedPartTest {
   @Test
   void progressReachesTheDiskBeforeTheNextCall() {
     replica.noteProgress(1, 1);
-    assertThat(on.write(replica, 1, 2)).isEqualTo(Result.OK);
+    // A write would reserve space first, and that query carries the progress too.
+    assertThat(on.trim(replica, 0, 1, 2)).isEqualTo(Result.OK);
     assertThat(on.sync(replica)).isEqualTo(Result.OK);
 
     fixture.losePower();
