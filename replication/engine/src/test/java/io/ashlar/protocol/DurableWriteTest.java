@@ -71,25 +71,51 @@ final class DurableWriteTest {
   }
 
   @Test
-  void onlyTheLastWriteOfAJournalsCommitIsDurable() {
+  void onlyTheLastWriteOfAJournalsCommitIsSyncedEarly() {
     learn(2, 1);
-    long before = durableWrites();
+    int before = syncs();
     write(1);
-    assertThat(durableWrites()).as("more writes are expected").isEqualTo(before);
-    write(1);
-    assertThat(flush()).isZero();
+    assertThat(syncs()).as("more writes are expected").isEqualTo(before);
     write(1);
     assertThat(flush()).isZero();
-    assertThat(durableWrites()).isEqualTo(before + 2);
+    write(1);
+    assertThat(flush()).isZero();
+    assertThat(syncs()).isEqualTo(before + 2);
+    assertThat(durableWrites()).isZero();
   }
 
   @Test
   void bulkWritesAfterCommitsAreVolatile() {
     learn(1);
-    long before = durableWrites();
+    int before = syncs();
     write(100);
-    assertThat(durableWrites()).isEqualTo(before + 1);
+    assertThat(syncs()).isEqualTo(before + 1);
+    assertThat(durableWrites()).isZero();
     assertThat(flush()).isOne();
+  }
+
+  @Test
+  void aFlushWaitsForTheEarlySyncAndTheWriteDoesNot() {
+    learn(1);
+    int before = syncs();
+    remote.keepBack(Sync.class);
+    write(1);
+    CompletableFuture<Status> flush = cluster.flush();
+    assertThat(flush).isNotDone();
+    remote.answerKeptBack();
+    assertThat(flush).isCompletedWithValue(Status.OK);
+    assertThat(syncs()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void aCommitsWriteBesideAnotherIsDurable() {
+    learn(2);
+    remote.keepBack(message -> message instanceof Write write && write.run().firstBlock() == 7);
+    assertThat(cluster.write(7)).isNotDone();
+    int before = syncs();
+    write(1);
+    assertThat(durableWrites()).isOne();
+    assertThat(syncs()).isEqualTo(before);
   }
 
   @Test

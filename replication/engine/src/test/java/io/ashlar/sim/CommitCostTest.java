@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class CommitCostTest {
   private static final long ROUND_TRIP_NANOS = 40_000_000;
   private static final int COMMITS = 200;
+  private static final long PAUSE_NANOS = 200_000;
 
   private LiveCluster cluster;
   private LiveVolume volume;
@@ -28,13 +29,18 @@ final class CommitCostTest {
     cluster.pass(1);
   }
 
-  /** Runs the steps in turn: w is a write, u one with FUA, and f a flush. Returns their time. */
+  /**
+   * Runs the steps in turn: w is a write, u one with FUA, f a flush, and p a pause. Returns their
+   * time.
+   */
   private long run(String steps, int times) {
     long begun = cluster.events.now();
     for (char step : steps.repeat(times).toCharArray()) {
       boolean[] done = {false};
       if (step == 'f') {
         volume.flush(() -> done[0] = true);
+      } else if (step == 'p') {
+        cluster.events.after(PAUSE_NANOS, () -> done[0] = true);
       } else {
         volume.write(nextBlock++ % 1024, 1, step == 'u', () -> done[0] = true);
       }
@@ -66,21 +72,34 @@ final class CommitCostTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"wf, NVME", "u, NVME", "wf, CLOUD", "u, HDD"})
-  void aCommitIsOneMessageAndOneDiskRequest(String commit, DiskProfile disk) {
-    start(disk, LinkProfile.TEN_GIGABIT, WriteThrough.AUTO);
+  @CsvSource({
+    "u, NVME, AUTO, 0", "u, HDD, AUTO, 0",
+    "wf, NVME, ALWAYS, 0", "wf, CLOUD, ALWAYS, 0",
+    "wf, NVME, AUTO, 1", "wf, CLOUD, AUTO, 1"
+  })
+  void aCommitIsOneWriteAndOneDiskRequest(
+      String commit, DiskProfile disk, WriteThrough mode, int syncs) {
+    start(disk, LinkProfile.TEN_GIGABIT, mode);
     var _ = run(commit, 20);
     List<Message> requests = new ArrayList<>();
     cluster.node(0).beforeSending = (_, message) -> requests.add(message);
     SimDisk peer = cluster.node(1).disk;
     long before = peer.requests();
     var _ = run(commit, COMMITS);
-    assertThat(requests).noneMatch(Message.Sync.class::isInstance);
+    assertThat(requests).filteredOn(Message.Sync.class::isInstance).hasSize(2 * COMMITS * syncs);
     assertThat(requests)
         .filteredOn(Message.Write.class::isInstance)
         .as("to the two peers")
         .hasSize(2 * COMMITS);
     assertThat(peer.requests() - before).isBetween((long) COMMITS, COMMITS * 105L / 100);
+  }
+
+  @Test
+  void theDisksSyncWhileTheClientPreparesItsFlush() {
+    start(DiskProfile.CLOUD, LinkProfile.TEN_GIGABIT, WriteThrough.AUTO);
+    var _ = run("wf", 20);
+    long withoutPauses = run("wf", COMMITS);
+    assertThat(run("wpf", COMMITS) - withoutPauses).isLessThan(COMMITS * PAUSE_NANOS / 4);
   }
 
   @ParameterizedTest

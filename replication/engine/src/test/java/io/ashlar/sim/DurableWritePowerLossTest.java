@@ -20,25 +20,30 @@ final class DurableWritePowerLossTest {
   private LiveVolume volume;
   private boolean committed;
 
-  /** A write of 32 blocks bypasses the write-back memory. */
+  /** A write of 32 blocks bypasses the write-back memory. With AUTO, it gets an early sync. */
   @ParameterizedTest
   @CsvSource({
-    "true, 1, false", "true, 32, false", "true, 1, true",
-    "false, 1, false", "false, 32, false", "false, 1, true"
+    "NEVER, 1, false", "NEVER, 32, false", "NEVER, 1, true",
+    "ALWAYS, 1, false", "ALWAYS, 32, false", "ALWAYS, 1, true",
+    "AUTO, 1, false", "AUTO, 32, false", "AUTO, 1, true"
   })
-  void aCommitIsOnEveryDiskWhenItCompletes(boolean fua, int blocks, boolean besideRelease)
+  void aCommitIsOnEveryDiskWhenItCompletes(WriteThrough mode, int blocks, boolean besideRelease)
       throws IOException {
+    boolean fua = mode == WriteThrough.NEVER;
     cluster.node(2).released = besideRelease;
     volume = cluster.volume(3);
-    volume.writeThrough = fua ? WriteThrough.NEVER : WriteThrough.ALWAYS;
+    volume.writeThrough = mode;
     volume.change(same -> same);
     cluster.pass(1);
-    volume.write(0, blocks, true, () -> {});
-    volume.awaitRequests(10);
+    for (int i = 0; i < 4; i++) { // the policy learns that each write is a commit
+      commit(blocks, fua);
+      while (!committed) {
+        assertThat(cluster.events.step()).isTrue();
+      }
+    }
     long old = cluster.stamps;
 
-    Runnable commit = () -> committed = true;
-    volume.write(0, blocks, fua, fua ? commit : () -> volume.flush(commit));
+    commit(blocks, fua);
     while (!committed) {
       assertThat(cluster.events.step()).isTrue();
       for (LiveNode node : cluster.nodes) {
@@ -47,6 +52,12 @@ final class DurableWritePowerLossTest {
             .isSubsetOf(committed ? List.of(old + 1) : List.of(old, old + 1));
       }
     }
+  }
+
+  private void commit(int blocks, boolean fua) {
+    committed = false;
+    Runnable done = () -> committed = true;
+    volume.write(0, blocks, fua, fua ? done : () -> volume.flush(done));
   }
 
   private List<Long> stampsAfterPowerLoss(LiveNode node, int blocks) throws IOException {

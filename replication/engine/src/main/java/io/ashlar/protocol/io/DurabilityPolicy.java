@@ -6,15 +6,24 @@ import io.ashlar.protocol.state.CoordinatorContext;
 /**
  * Chooses the writes that replicas make durable before they respond, so that the flush after them
  * needs no round trip. Only speed depends on the choice: {@link FlushPath} syncs whatever else was
- * acknowledged (I23). Loop thread only.
+ * acknowledged (I23). A lone write gets an early sync instead, during which the client can already
+ * receive the response and send its flush. Loop thread only.
  */
 final class DurabilityPolicy {
+  private enum EarlySync {
+    NONE,
+    DUE,
+    RUNNING
+  }
+
   private final CoordinatorContext context;
   private final CommitPattern pattern = new CommitPattern();
   private final WriteThroughBalance balance = new WriteThroughBalance();
 
   /** The client's flushes in progress. */
   private int flushes;
+
+  private EarlySync earlySync = EarlySync.NONE;
 
   DurabilityPolicy(CoordinatorContext context) {
     this.context = context;
@@ -33,12 +42,35 @@ final class DurabilityPolicy {
     if (op.isRange()) {
       return false;
     }
-    boolean pays = balance.charge(op.blocks, overlaps || flushes > 0);
+    boolean alone = !overlaps && flushes == 0;
+    boolean pays = balance.charge(op.blocks, !alone);
     return switch (context.record().current().writeThrough()) {
       case ALWAYS -> true;
-      case AUTO -> pays || endsCommit;
+      case AUTO -> (pays || endsCommit) && !(alone && requestEarlySync());
       case NEVER -> false;
     };
+  }
+
+  /** False if one is under way: the next would have to wait for it, unlike a durable write. */
+  private boolean requestEarlySync() {
+    if (earlySync != EarlySync.NONE) {
+      return false;
+    }
+    earlySync = EarlySync.DUE;
+    return true;
+  }
+
+  /** If true, the caller syncs all issued writes and then calls {@link #earlySyncEnded}. */
+  boolean takeEarlySync() {
+    if (earlySync != EarlySync.DUE) {
+      return false;
+    }
+    earlySync = EarlySync.RUNNING;
+    return true;
+  }
+
+  void earlySyncEnded() {
+    earlySync = EarlySync.NONE;
   }
 
   void flushStarted() {

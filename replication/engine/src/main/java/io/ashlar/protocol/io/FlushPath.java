@@ -106,6 +106,9 @@ public final class FlushPath {
     if (!commits.isEmpty()) {
       decideCommits();
     }
+    if (writes.durability().takeEarlySync()) {
+      flush(_ -> writes.durability().earlySyncEnded());
+    }
     if (current.isEmpty() && !next.isEmpty()) {
       current = List.copyOf(next);
       next.clear();
