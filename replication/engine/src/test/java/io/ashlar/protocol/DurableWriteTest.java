@@ -133,6 +133,14 @@ final class DurableWriteTest {
   }
 
   @Test
+  void aVolatileWriteAfterADurableOneIsSynced() {
+    var _ = flush();
+    assertThat(cluster.withFua(Kind.WRITE, 0)).isCompletedWithValue(Status.OK);
+    write(1);
+    assertThat(flush()).isOne();
+  }
+
+  @Test
   void aFuaTrimIsSynced() {
     var _ = flush();
     int before = syncs();
