@@ -265,6 +265,8 @@ public final class SimNetwork {
     /** The replica at this end is of the previous release. */
     private boolean isReleased;
 
+    private boolean hasWelcomed;
+
     End(SimNode from, SimLoop loop, SimNode to, Link.Handler<Message> handler) {
       this.from = from;
       this.loop = loop;
@@ -318,7 +320,10 @@ public final class SimNetwork {
       if (peer.coordinates && message instanceof Message.Data data) {
         message = new Message.Data(data.request(), answered.apply(to, data.run()));
       }
-      isReleased |= message instanceof Message.Welcome && released.test(from.id());
+      if (message instanceof Message.Welcome && !hasWelcomed) { // a duplicate keeps the release
+        hasWelcomed = true;
+        isReleased = released.test(from.id());
+      }
       message = isReleased ? SimMessages.fromRelease(message) : message;
       if (peer.isReleased) {
         SimMessages.requireKnownToRelease(message);
