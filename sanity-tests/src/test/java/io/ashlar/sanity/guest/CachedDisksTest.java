@@ -234,7 +234,10 @@ final class CachedDisksTest {
     Checkout.shell("cd %s && truncate -s 0 ssd && truncate -s 1536M ssd", folder);
     boot("drop-caches");
     node.start(diskFlags());
-    String disks = cluster.cli("disk", "list", "--node", GUEST);
+    // The daemon is ready before it has registered.
+    String disks =
+        Waits.within(Duration.ofMinutes(2))
+            .until(() -> cluster.cli("disk", "list", "--node", GUEST), it -> it.contains("by-id/"));
     cluster.cli("status", "-o", "wide");
     for (String kind : CACHES) {
       cluster.io(REPLICATED.get(kind), HOST, "read -P 2 0 16M");
