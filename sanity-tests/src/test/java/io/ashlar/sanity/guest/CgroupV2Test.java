@@ -2,6 +2,7 @@ package io.ashlar.sanity.guest;
 
 import static io.ashlar.sanity.fixture.Checkout.TOP;
 import static io.ashlar.sanity.fixture.Checkout.locate;
+import static io.ashlar.sanity.fixture.Checkout.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.checks.Check;
@@ -26,6 +27,7 @@ final class CgroupV2Test {
       mkdir /sys/fs/cgroup/session /disk
       echo $$ >/sys/fs/cgroup/session/cgroup.procs
       mount --bind /var/lib/ashlar /disk
+      export ASHLAR_KUBERNETES_FROM=$3 # as on the host, whose cache the guest uses
       ASHLAR_CACHE=$2 ASHLAR_PATIENCE=3 $1 up --dir /disk/k --layout plain --nodes 1 --no-sidecars || { tail -n 8 /disk/k/*/log/*; exit 1; }
       """;
 
@@ -41,11 +43,12 @@ final class CgroupV2Test {
     Path cache =
         locate("images=$(sanity-tests/kubernetes/lib/images); echo ${images%/kubernetes/*}");
     Path script = TOP.resolve("sanity-tests/kubernetes/cluster");
+    String origin = shell("%s/sanity-tests/kubernetes/lib/tools origin", TOP).strip();
     GuestImage image = GuestImage.of(TOP, "6.1", "amd64");
     TestCluster network = TestCluster.start(0);
     try (Guest guest =
         Guest.boot(network, "node1", image, List.of(TOP, cache), "", "-smp", "2", "-m", "3072")) {
-      System.out.println(guest.run(UP, script, cache));
+      System.out.println(guest.run(UP, script, cache, origin));
 
       guest.await("/disk/k/bin/kubectl create --validate=false -f - <<<\"---\n$1\"", POD);
       String log = "/disk/k/worker1/var/log/pods/*/c/0.log";
