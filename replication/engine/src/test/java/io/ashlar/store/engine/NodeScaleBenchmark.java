@@ -84,6 +84,7 @@ final class NodeScaleBenchmark {
       rig.writeRandomly(cycle / 10 * 9, extents, 32);
       restart(rig, size, "killed before a checkpoint");
       report(size, "map cache after the replay, MiB", rig.store.activity().mapBytes() / 1048576.0);
+      rig.mergeBufferedUpdates(); // until then the count errs upwards
       assertThat(rig.volume().mappedBlocks()).isEqualTo((long) extents * BLOCKS);
     }
   }

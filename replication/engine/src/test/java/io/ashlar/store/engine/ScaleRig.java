@@ -101,6 +101,15 @@ final class ScaleRig implements AutoCloseable {
     disk.resetCounts();
   }
 
+  /** Leaves the store idle, with a tick each second. */
+  void mergeBufferedUpdates() {
+    for (int second = 0; store.activity().bufferedUpdates() > 0; second++) {
+      check(second < 600, "The buffered updates are not merged");
+      store.tick();
+      events.runUntil(events.now() + 1_000_000_000L);
+    }
+  }
+
   LogReplica volume() {
     return store.replica(new VolumeId("large")).orElseThrow();
   }
