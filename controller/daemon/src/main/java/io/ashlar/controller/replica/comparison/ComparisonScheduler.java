@@ -76,7 +76,8 @@ public final class ComparisonScheduler implements AutoCloseable {
         due.add(key);
       }
     });
-    due.forEach(this::beginIfNodesAreFree);
+    Map<NodeId, Integer> runs = runsByNode();
+    due.forEach(key -> beginIfNodesAreFree(key, runs));
   }
 
   /** Returns whether a comparison should begin. */
@@ -132,24 +133,34 @@ public final class ComparisonScheduler implements AutoCloseable {
         && (!record.membership().inUse() || coordinatorNode(record).isPresent());
   }
 
-  private void beginIfNodesAreFree(String key) {
+  private void beginIfNodesAreFree(String key, Map<NodeId, Integer> runs) {
     Optional<Versioned<VolumeRecord>> cached = cluster.volumes().cached().get(key);
     if (cached.isEmpty()) {
       return;
     }
     VolumeRecord record = cached.get().value();
     List<NodeId> nodes = nodesOf(record);
-    if (nodes.stream().allMatch(node -> runsOn(node) < RUNS_PER_NODE)) {
+    if (nodes.stream().allMatch(node -> runs.getOrDefault(node, 0) < RUNS_PER_NODE)) {
       long id = cluster.rng().nextLong();
       update(key, record, now -> mayBegin(now) ? Comparison.begun(now, id, false) : now);
       active.put(key, new Active(nodes, 0, cluster.platform().nanos()));
+      count(nodes, runs);
     }
   }
 
-  private long runsOn(NodeId node) {
-    return active.values().stream()
-        .filter(run -> run.nodes.contains(node) && age(run).compareTo(STALL_TIMEOUT) < 0)
-        .count();
+  private Map<NodeId, Integer> runsByNode() {
+    Map<NodeId, Integer> runs = new HashMap<>();
+    for (Active run : active.values()) {
+      if (age(run).compareTo(STALL_TIMEOUT) < 0) {
+        count(run.nodes, runs);
+      }
+    }
+    return runs;
+  }
+
+  /** A run counts once on a node that has two of its replicas. */
+  private static void count(List<NodeId> nodes, Map<NodeId, Integer> runs) {
+    nodes.stream().distinct().forEach(node -> runs.merge(node, 1, Integer::sum));
   }
 
   private Duration age(Active run) {
