@@ -167,11 +167,8 @@ final class World {
 
   /** No transition may make a record that is then quarantined. */
   private void validateRecords() {
-    if (!validatesRecords) {
-      return;
-    }
     for (ClusterStore.Entry entry : store.entries(Collection.VOLUMES).values()) {
-      if (!entry.equals(validated.put(entry.key(), entry))) {
+      if (validatesRecords && !entry.equals(validated.put(entry.key(), entry))) {
         VolumeRecord record = decode(entry);
         Optional<String> invalid = RecordValidation.violation(record);
         Violation.require(invalid.isEmpty(), "a record %s: %s", invalid, record);
