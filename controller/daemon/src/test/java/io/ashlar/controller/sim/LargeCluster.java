@@ -9,6 +9,7 @@ import io.ashlar.controller.metadata.ClusterStore.Collection;
 import io.ashlar.controller.platform.orchestrator.Orchestrator;
 import io.ashlar.controller.platform.orchestrator.Workload;
 import io.ashlar.controller.platform.orchestrator.Workloads;
+import io.ashlar.controller.state.Comparison;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.TestVolumeSpecs;
 import io.ashlar.controller.state.VolumeKeys;
@@ -103,6 +104,7 @@ final class LargeCluster {
     VolumeRecord record =
         VolumeRecord.wanted(VolumeKeys.newId(name, number), spec, 7, members, Optional.empty())
             .created();
+    record = record.withComparison(Comparison.born(world.loop.epochMillis(), record.era()));
     ModelClaim claim = new ModelClaim(world, name, VOLUME_BYTES, copies - 1, "soft");
     claim.volume = world.truth(record.id());
     if (number % 2 == 0) {
