@@ -180,6 +180,12 @@ import io.ashlar.sanity.checks.Check.Tier;
 @Check(name = "75-calm", covers = REPLICATION)
 @Check(name = "77-full-disk", covers = STORE)
 @Check(
+    name = "80-external-storage",
+    tier = Tier.NIGHTLY,
+    needs = Need.PACKAGES,
+    covers = KUBERNETES_INTEGRATION,
+    paths = "^sanity-tests/kubernetes/(suite|driver\\.yaml|lib/suite-report)")
+@Check(
     name = "80-kubernetes",
     covers = {KUBERNETES_INTEGRATION, VOLUMES},
     paths = {"^deploy/(helm|manifests|examples)/", "^sanity-tests/kubernetes/"})
