@@ -6,6 +6,7 @@ import static io.ashlar.sanity.cluster.Report.say;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -37,9 +38,7 @@ final class Installation {
   void install(Path tree, String... values) throws IOException, InterruptedException {
     long start = System.nanoTime();
     String ofRelease =
-        tree.equals(kube.top())
-            ? ",storageClass.replicas=1"
-            : ",node.tag=" + oldTag + "$(NODE_NAME)";
+        tree.equals(kube.top()) ? ",storageClass.replicas=1" : "," + tagOfOldRelease();
     kube.helm(
         "install",
         "ashlar",
@@ -52,6 +51,26 @@ final class Installation {
     awaitReady();
     readySeconds = (System.nanoTime() - start) / 1e9;
     say(line("  ready %.1f s after helm install", readySeconds));
+  }
+
+  /** Installs a chart, packaged or not, with these values and those that this machine forces. */
+  void installWithDefaults(String chart, List<String> values, String... options)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("install", "ashlar", chart));
+    command.addAll(List.of(options));
+    String defaults = kube.helm("show", "values", chart);
+    boolean hasKernelFrontEnd =
+        Files.exists(Path.of("/dev/nbd0")) || Files.exists(Path.of("/dev/ublk-control"));
+    if (hasKernelFrontEnd && defaults.contains("frontEnd:")) {
+      command.add("--set=node.frontEnd=fuse");
+    }
+    values.forEach(each -> command.add("--set=" + each));
+    kube.helm(command.toArray(String[]::new));
+  }
+
+  /** The value with which nodes of the first releases can share a kernel. */
+  String tagOfOldRelease() {
+    return "node.tag=" + oldTag + "$(NODE_NAME)";
   }
 
   /**

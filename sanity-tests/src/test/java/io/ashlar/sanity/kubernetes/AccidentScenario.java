@@ -45,7 +45,8 @@ abstract class AccidentScenario extends KubernetesScenario {
   }
 
   final void install() throws Exception {
-    installation.install(kube.top(), warmUpOnlyIfLarge("pool.fileSize=2G"));
+    installation.installWithDefaults(packagedChart(), withoutWarmUpUnlessLarge());
+    installation.awaitReady();
     Database.loadImage(kube, offsite);
   }
 

@@ -6,10 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Base of the scenarios that install the chart as the README does, with no values. */
@@ -18,26 +14,10 @@ abstract class DefaultsScenario extends KubernetesScenario {
 
   /** Also makes the namespace kubectl's default. */
   final void installIn(String namespace, String... values) throws Exception {
-    List<String> command =
-        new ArrayList<>(
-            List.of("install", "ashlar", chart, "--namespace", namespace, "--create-namespace"));
-    forcedValues().forEach(it -> command.add("--set=" + it));
-    List.of(values).forEach(it -> command.add("--set=" + it));
-    kube.helm(command.toArray(String[]::new));
+    installation.installWithDefaults(
+        chart, withoutWarmUpUnlessLarge(values), "--namespace", namespace, "--create-namespace");
     kube.kubectl("config", "set-context", "--current", "--namespace", namespace);
     installation.awaitReady();
-  }
-
-  /** What the test machine forces. An NBD or ublk device would outlive a node of namespaces. */
-  private static List<String> forcedValues() {
-    List<String> values = new ArrayList<>();
-    if (!LARGE_COUNTS) {
-      values.add(NO_WARM_UP);
-    }
-    if (Files.exists(Path.of("/dev/nbd0")) || Files.exists(Path.of("/dev/ublk-control"))) {
-      values.add("node.frontEnd=fuse");
-    }
-    return values;
   }
 
   /** Returns the output of a command that must fail. */

@@ -29,7 +29,7 @@ final class HelmUpgradeTest extends KubernetesScenario {
 
   /** The cluster has no registry: a node that lacks the image stands for one that pulls slowly. */
   private static final String NEXT_VALUES =
-      warmUpOnlyIfLarge("image.pullPolicy=Never,image.name=" + NEXT);
+      String.join(",", withoutWarmUpUnlessLarge("image.pullPolicy=Never", "image.name=" + NEXT));
 
   private static final String TIMEOUT = "--timeout=10m";
   private static final String RISEN = "%1$d of %1$d".formatted(FeatureLevel.SUPPORTED);

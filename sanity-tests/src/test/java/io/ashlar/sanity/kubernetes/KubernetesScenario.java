@@ -42,8 +42,13 @@ abstract class KubernetesScenario {
   }
 
   /** Adds {@link #NO_WARM_UP}, except at large counts: a release is tested as it is shipped. */
-  static String warmUpOnlyIfLarge(String values) {
-    return LARGE_COUNTS ? values : NO_WARM_UP + "," + values;
+  static List<String> withoutWarmUpUnlessLarge(String... values) {
+    return List.of(LARGE_COUNTS ? values : concat(List.of(NO_WARM_UP), values));
+  }
+
+  /** The chart's archive, in a check that needs the packages. */
+  final String packagedChart() throws Exception {
+    return Checkout.locate(". deploy/package/names; echo $ASHLAR_PACKAGES/$chart_file").toString();
   }
 
   final void ensureInstalled() throws Exception {
@@ -206,12 +211,17 @@ abstract class KubernetesScenario {
     return await("the drain ends", () -> drain(node, 110).contains("drained"));
   }
 
-  /** As a node pool does: the new machine has the old name and blank disks. */
-  final void drainAndReplace(String node) throws Exception {
+  /** Leaves the machine off, with blank disks. */
+  final void drainAndRemove(String node) throws Exception {
     say(line("  %s drained in %.1f s", node, awaitDrain(node)));
     kube.kubectl("delete", "node", node);
     kube.machine("poweroff", node);
     kube.machine("wipe", node);
+  }
+
+  /** As a node pool does: the new machine has the old name and blank disks. */
+  final void drainAndReplace(String node) throws Exception {
+    drainAndRemove(node);
     kube.machine("start", node);
     await(node + " has joined", () -> isReady(node));
   }

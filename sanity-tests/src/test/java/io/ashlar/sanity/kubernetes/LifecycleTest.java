@@ -60,10 +60,12 @@ final class LifecycleTest extends KubernetesScenario {
   }
 
   private void installLastRelease() throws Exception {
-    Path bucket = Files.createDirectories(kube.onNode("shared", "/backup"));
-    installation.install(
-        releaseWithImage(Release.latest().toString()),
-        warmUpOnlyIfLarge("backup.hostPath=" + bucket));
+    Path release = releaseWithImage(Release.latest().toString());
+    // The release's default pools take 30 GiB, which a CI runner may not have.
+    installation.installWithDefaults(
+        release.resolve("deploy/helm/ashlar").toString(),
+        LARGE_COUNTS ? List.of() : List.of(NO_WARM_UP, "pool.fileSize=6G"));
+    installation.awaitReady();
     writer =
         new Writer(kube, "data", false)
             .labelled("ashlar.io/fenced: \"true\"")
@@ -98,7 +100,8 @@ final class LifecycleTest extends KubernetesScenario {
 
   private void upgrade() throws Exception {
     String pod = writer.pod();
-    shell(HELM_UPGRADE + " --set featureLevelSoak=0s");
+    Path bucket = Files.createDirectories(kube.onNode("shared", "/backup"));
+    shell(HELM_UPGRADE + " --set featureLevelSoak=0s --set backup.hostPath=" + bucket);
     installation.awaitRollout();
     String risen = "%1$d of %1$d".formatted(FeatureLevel.SUPPORTED);
     await("the feature level has risen", () -> shell("kubectl ashlar cluster get").contains(risen));

@@ -33,20 +33,19 @@ final class MachineAccidentsTest extends AccidentScenario {
     // As in "Prepare for production": status warns until the key is saved.
     terminal.run("kubectl ashlar cluster recovery-kit ashlar-kit.yaml");
     terminal.run("kubectl ashlar cluster recovery-kit --check ashlar-kit.yaml");
-    String spare = deadNode();
-    deadNodeWithGoodDisks(spare);
+    deadNode();
+    deadNodeWithGoodDisks();
     String node = copiesOfData().getFirst();
     deadDisk(node);
-    fullPool(nodesOtherThan(node).getFirst());
+    fullPool(node);
     assertEveryCommandRan();
     closeShop();
   }
 
-  /** Returns the node, which is off and erased. */
-  private String deadNode() throws Exception {
+  private void deadNode() throws Exception {
     String node = nodeOfPod();
     ManualSection page = section("A dead node").with("node1", node);
-    assertThat(copiesOfData()).contains(node);
+    assertThat(copiesOfData()).containsExactlyInAnyOrderElementsOf(Kube.NODES);
     addOrder();
     kube.machine("poweroff", node);
     await("the pod runs elsewhere", () -> !nodeOfPod().equals(node));
@@ -54,16 +53,31 @@ final class MachineAccidentsTest extends AccidentScenario {
 
     assertThat(terminal.run(page.next("volume list"))).contains("shop/data");
     terminal.run(page.next("delete node"));
-    await("the replica is rebuilt", () -> !ashlar("node", "list").contains(node));
-    awaitHealthy();
-    kube.machine("wipe", node);
-    return node;
+    // The other nodes have a replica each, so the rebuild needs a new machine.
+    joinNewMachine(node);
+    awaitThreeReplicas();
+    assertShopHas(1001);
   }
 
-  private void deadNodeWithGoodDisks(String spare) throws Exception {
+  private void joinNewMachine(String node) throws Exception {
+    kube.machine("wipe", node);
+    kube.machine("start", node);
+    installation.awaitReady();
+  }
+
+  private void awaitThreeReplicas() throws Exception {
+    await("three replicas", () -> copiesOfData().size() == 3);
+    awaitHealthy();
+  }
+
+  private void deadNodeWithGoodDisks() throws Exception {
     inShop("label", "pvc/data", "ashlar.io/replicas=0");
     await("one replica is left", () -> copiesOfData().size() == 1);
     String node = copiesOfData().getFirst();
+    String spare = nodesOtherThan(node).getFirst();
+    drainAndRemove(spare);
+    await("the spare is forgotten", () -> !ashlar("node", "list").contains(spare));
+    assertShopHas(1001);
     ManualSection page =
         section("A dead node with good disks").with("node1", node).with("node4", spare);
     addOrder();
@@ -81,16 +95,14 @@ final class MachineAccidentsTest extends AccidentScenario {
     assertShopHas(1002);
 
     kube.kubectl("delete", "node", node);
-    kube.machine("wipe", node);
-    kube.machine("start", node);
-    installation.awaitReady();
-    inShop("label", "pvc/data", "ashlar.io/replicas=1", "--overwrite");
-    await("two replicas", () -> copiesOfData().size() == 2);
-    awaitHealthy();
+    joinNewMachine(node);
+    inShop("label", "pvc/data", "ashlar.io/replicas=2", "--overwrite");
+    awaitThreeReplicas();
   }
 
+  /** Fills the small disk that has replaced the dead one. */
   private void fullPool(String node) throws Exception {
-    ManualSection page = section("A full pool").with("node1", node).with(NEW_DISK, newDevice());
+    ManualSection page = section("A full pool").with("node1", node).with(NEW_DISK, newDevice("6G"));
     for (String other : nodesOtherThan(node)) {
       ashlar("node", "cordon", other); // or the filler's replica would go to a larger pool
     }
@@ -108,7 +120,7 @@ final class MachineAccidentsTest extends AccidentScenario {
 
   /** A file cannot be made to fail, so the node's data first moves to a device. */
   private void deadDisk(String node) throws Exception {
-    String device = newDevice();
+    String device = newDevice("6G");
     ashlar("disk", "add", "--node", node, device);
     String id = diskId(node, device);
     ashlar("disk", "drain", "--node", node, diskId(node, POOL_FILE));
@@ -121,7 +133,7 @@ final class MachineAccidentsTest extends AccidentScenario {
     ManualSection page =
         section("A dead disk")
             .with("node1", node)
-            .with(NEW_DISK, newDevice())
+            .with(NEW_DISK, newDevice("2G"))
             .with("c81e77a0943d6b15", id);
 
     assertThat(terminal.run(page.next("disk list"))).containsPattern(id + ".*failed");
@@ -165,9 +177,9 @@ final class MachineAccidentsTest extends AccidentScenario {
     return inShop("exec", "deployment/filler", "--", "sh", "-c", write);
   }
 
-  private String newDevice() throws Exception {
+  private String newDevice(String size) throws Exception {
     String file = backingFile(devices.size()).toString();
-    run("truncate", "--size=6G", file);
+    run("truncate", "--size=" + size, file);
     devices.add(run("losetup", "--find", "--show", file));
     return devices.getLast();
   }

@@ -8,6 +8,7 @@ import io.ashlar.model.FeatureLevel;
 import io.ashlar.sanity.checks.Check;
 import io.ashlar.sanity.checks.Check.Need;
 import io.ashlar.sanity.compat.Release;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,11 +29,14 @@ final class StoppedUpgradeTest extends KubernetesScenario {
   @Test
   void isRefusedWhileItRunsAndKeepsItsDataAfterAStop() throws Exception {
     addCloudDefaultClass();
-    installation.install(releaseWithImage(Release.V0_1_0.toString()));
+    installation.installWithDefaults(
+        releaseWithImage(Release.V0_1_0.toString()).resolve("deploy/helm/ashlar").toString(),
+        List.of(installation.tagOfOldRelease()));
+    installation.awaitReady();
     Writer writer = new Writer(kube, "upgraded", false).start("ashlar", "256Mi");
     List<String> daemons = kube.pods("app.kubernetes.io/component=node");
 
-    Throwable refusal = catchThrowable(() -> installation.beginUpgrade(NO_WARM_UP));
+    Throwable refusal = catchThrowable(this::upgrade);
     assertThat(refusal).hasMessageContainingAll("feature level 1", "upgrade to 0.8.0 first");
     assertThat(kube.pods("app.kubernetes.io/component=node")).isEqualTo(daemons);
     verify(writer);
@@ -41,11 +45,14 @@ final class StoppedUpgradeTest extends KubernetesScenario {
     assertThat(remedy.find()).isTrue();
     writer.whileStopped(() -> {
       kube.kubectl(remedy.group(1).split(" "));
-      installation.beginUpgrade(NO_WARM_UP + ",featureLevelSoak=0s," + remedy.group(2));
+      upgrade(remedy.group(2));
       installation.awaitRollout();
       return null;
     });
     verify(writer);
+
+    upgrade("featureLevelSoak=0s");
+    installation.awaitRollout();
     await(
         "the level has risen",
         () -> ashlar("cluster", "get").contains("%1$d of %1$d".formatted(FeatureLevel.SUPPORTED)));
@@ -53,6 +60,14 @@ final class StoppedUpgradeTest extends KubernetesScenario {
     assertThat(kube.kubectl("get", "ashlarvolumes", "-o", "wide"))
         .as("a column of the new CRD")
         .contains("MESSAGE");
+    verify(writer);
     writer.delete();
+  }
+
+  private void upgrade(String... values) throws Exception {
+    List<String> command =
+        new ArrayList<>(List.of("upgrade", "ashlar", packagedChart(), "--reset-then-reuse-values"));
+    withoutWarmUpUnlessLarge(values).forEach(each -> command.add("--set=" + each));
+    kube.helm(command.toArray(String[]::new));
   }
 }
