@@ -37,7 +37,7 @@ public interface StoreEngine extends AutoCloseable {
   boolean failed();
 
   /**
-   * Space on the working disks.
+   * Space on the working disks, without those that are drained.
    *
    * @param freeBytes available to new writes
    * @param reservedBytes reserved by {@link ReplicaStore#reserve} and not yet used

@@ -33,6 +33,9 @@ final class MachineAccidentsTest extends AccidentScenario {
     // As in "Prepare for production": status warns until the key is saved.
     terminal.run("kubectl ashlar cluster recovery-kit ashlar-kit.yaml");
     terminal.run("kubectl ashlar cluster recovery-kit --check ashlar-kit.yaml");
+    assertThat(ashlarJson("status").at("/capacity/classes/0/nodes").asInt())
+        .as("the nodes whose pools count as capacity, which a compute-only node's does not")
+        .isEqualTo(Kube.NODES.size());
     deadNode();
     deadNodeWithGoodDisks();
     String node = copiesOfData().getFirst();
@@ -100,7 +103,7 @@ final class MachineAccidentsTest extends AccidentScenario {
     awaitThreeReplicas();
   }
 
-  /** Fills the small disk that has replaced the dead one. */
+  /** Fills the small disk that has replaced the dead one. The drained pool file is no help. */
   private void fullPool(String node) throws Exception {
     ManualSection page = section("A full pool").with("node1", node).with(NEW_DISK, newDevice("6G"));
     for (String other : nodesOtherThan(node)) {

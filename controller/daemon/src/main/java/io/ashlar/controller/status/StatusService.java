@@ -484,6 +484,7 @@ public final class StatusService {
     List<PoolState> pools =
         nodes.stream()
             .filter(NodeStatus::reachable)
+            .filter(node -> !node.computeOnly() || holdsReplicas(node.id()))
             .flatMap(node -> node.record().pools().stream())
             .filter(pool -> !pool.failed())
             .toList();

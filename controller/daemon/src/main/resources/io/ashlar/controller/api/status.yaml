@@ -99,7 +99,7 @@ components:
       required: [totalBytes, freeBytes, provisionedBytes]
       properties:
         roomBytes: {type: integer, format: int64, description: As in Usage.}
-        totalBytes: {type: integer, description: "Of working pools on reachable nodes."}
+        totalBytes: {type: integer, description: "Of working pools on reachable nodes, except compute-only nodes without replicas."}
         freeBytes: {type: integer}
         reservedBytes: {type: integer, description: "Held back for the index of future writes. The rest of what is not free is data."}
         provisionedBytes: {type: integer, description: "Sum of the sizes of all replicas."}

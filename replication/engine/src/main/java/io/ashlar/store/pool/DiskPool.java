@@ -298,7 +298,7 @@ public final class DiskPool implements StoreEngine {
     long free = 0;
     long reserved = 0;
     long live = 0;
-    for (PoolDisk disk : disks()) {
+    for (PoolDisk disk : disksWithUsableSpace()) {
       Space one = disk.space();
       total += one.totalBytes();
       free += one.freeBytes();
@@ -309,6 +309,15 @@ public final class DiskPool implements StoreEngine {
       free += replica.duplicate().allBytes();
     }
     return new Space(total, Math.min(total, free), reserved, live);
+  }
+
+  /** A drained disk gets new shards only while every working disk is draining. */
+  private List<PoolDisk> disksWithUsableSpace() {
+    List<PoolDisk> working = disks();
+    if (working.stream().allMatch(PoolDisk::isDraining)) {
+      return working;
+    }
+    return working.stream().filter(disk -> !disk.isDraining() || catalog.isNeeded(disk)).toList();
   }
 
   @Override

@@ -169,6 +169,26 @@ final class PoolStoreTest {
   }
 
   @Test
+  void aDrainedDiskAddsNoSpaceUntilItIsUsedAgain() {
+    fixture.writeShards(fixture.create("a"), 6, 10);
+    long total = fixture.pool.space().totalBytes();
+    List<LogStore> stores = fixture.pool.stores();
+    long id = stores.getFirst().identity().diskId();
+    StoreFixture.Waiter drained = on.new Waiter();
+
+    fixture.pool.drain(id, drained);
+    assertThat(fixture.pool.space().totalBytes()).as("while it has shards").isEqualTo(total);
+    assertThat(drained.await()).isEqualTo(OK);
+    assertThat(fixture.pool.space().totalBytes())
+        .isEqualTo(total - stores.getFirst().space().totalBytes());
+    assertThat(fixture.pool.space().freeBytes())
+        .isEqualTo(stores.stream().skip(1).mapToLong(it -> it.space().freeBytes()).sum());
+
+    fixture.pool.stays(id);
+    assertThat(fixture.pool.space().totalBytes()).isEqualTo(total);
+  }
+
+  @Test
   void aNewShardFindsADiskWhileAllAreDraining() {
     ReplicaStore replica = fixture.create("a");
     fixture.writeShards(replica, 3, 10);
